@@ -74,16 +74,15 @@ final class ConfigReader {
       @Nullable Duration givenShortestLease,
       @Nullable String givenIdentity,
       @Nullable ElectionProvider givenOldProvider) {
-    raw.forEach(
-        (key, value) -> {
-          String fullKey = GeneralSettings.fullKey(key);
-          String previousValue = entries.put(fullKey, value);
-          if (previousValue != null && !previousValue.equals(value)) {
-            addProblem(
-                fullKey,
-                fullKey + " is set twice, with and without 'primacy.'. Remove one of the two.");
-          }
-        });
+    raw.forEach((key, value) -> {
+      String fullKey = GeneralSettings.fullKey(key);
+      String previousValue = entries.put(fullKey, value);
+      if (previousValue != null && !previousValue.equals(value)) {
+        addProblem(
+            fullKey,
+            fullKey + " is set twice, with and without 'primacy.'. Remove one of the two.");
+      }
+    });
     this.providerSearch = providerSearch;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
@@ -177,22 +176,21 @@ final class ConfigReader {
   private Map<String, String> generalEntries(
       Map<String, String> rest, @Nullable ElectionProvider chosen) {
     Map<String, String> general = new LinkedHashMap<>();
-    rest.forEach(
-        (key, value) -> {
-          int dot = key.indexOf('.');
-          String section = dot < 0 ? key : key.substring(0, dot);
-          if (Nearest.to(section, Set.of(OldStoreReader.SECTION)).isPresent()) {
-            // The user wrote something like "move-form.provider", or just "move-from".
-            String setting = dot < 0 ? "provider" : key.substring(dot + 1);
-            addMisspelt(key, OldStoreReader.PREFIX + setting);
-            return;
-          }
-          // A near miss such as "timing.leese" is general too, and gets its suggestion there.
-          boolean looksGeneral = dot < 0 || Nearest.to(key, GENERAL_NAMES).isPresent();
-          if (looksGeneral || !skipAsOtherProvider(section, key, chosen)) {
-            general.put(key, value);
-          }
-        });
+    rest.forEach((key, value) -> {
+      int dot = key.indexOf('.');
+      String section = dot < 0 ? key : key.substring(0, dot);
+      if (Nearest.to(section, Set.of(OldStoreReader.SECTION)).isPresent()) {
+        // The user wrote something like "move-form.provider", or just "move-from".
+        String setting = dot < 0 ? "provider" : key.substring(dot + 1);
+        addMisspelt(key, OldStoreReader.PREFIX + setting);
+        return;
+      }
+      // A near miss such as "timing.leese" is general too, and gets its suggestion there.
+      boolean looksGeneral = dot < 0 || Nearest.to(key, GENERAL_NAMES).isPresent();
+      if (looksGeneral || !skipAsOtherProvider(section, key, chosen)) {
+        general.put(key, value);
+      }
+    });
     return general;
   }
 
@@ -261,9 +259,8 @@ final class ConfigReader {
 
   /** Warns about each value that seems to end in a comment. */
   static void warnOfTrailingComments(Map<String, String> given) {
-    given.forEach(
-        (key, value) ->
-            TrailingComment.warning(GeneralSettings.fullKey(key), String.valueOf(value))
-                .ifPresent(warning -> LOG.log(Level.WARNING, "{0}", warning)));
+    given.forEach((key, value) ->
+        TrailingComment.warning(GeneralSettings.fullKey(key), String.valueOf(value))
+            .ifPresent(warning -> LOG.log(Level.WARNING, "{0}", warning)));
   }
 }

@@ -35,20 +35,19 @@ record ConfigSections(
     Map<String, String> oldStore = new LinkedHashMap<>();
     Map<String, String> rest = new LinkedHashMap<>();
     List<String> outside = new ArrayList<>();
-    entries.forEach(
-        (key, value) -> {
-          if (!providerName.isEmpty() && isBelow(providerPrefix, key)) {
-            provider.put(key.substring(providerPrefix.length()), value);
-          } else if (isBelow(PREFIX + UnlistedSettings.PREFIX, key)) {
-            unlisted.put(key.substring(PREFIX.length()), value);
-          } else if (isBelow(OldStoreReader.PREFIX, key)) {
-            oldStore.put(key.substring(OldStoreReader.PREFIX.length()), value);
-          } else if (isBelow(PREFIX, key)) {
-            rest.put(key.substring(PREFIX.length()), value);
-          } else {
-            outside.add(key);
-          }
-        });
+    entries.forEach((key, value) -> {
+      if (!providerName.isEmpty() && isBelow(providerPrefix, key)) {
+        provider.put(key.substring(providerPrefix.length()), value);
+      } else if (isBelow(PREFIX + UnlistedSettings.PREFIX, key)) {
+        unlisted.put(key.substring(PREFIX.length()), value);
+      } else if (isBelow(OldStoreReader.PREFIX, key)) {
+        oldStore.put(key.substring(OldStoreReader.PREFIX.length()), value);
+      } else if (isBelow(PREFIX, key)) {
+        rest.put(key.substring(PREFIX.length()), value);
+      } else {
+        outside.add(key);
+      }
+    });
     // An unlisted setting can also be in the provider's section. If it is in both, this one wins.
     provider.putAll(unlisted);
     return new ConfigSections(provider, oldStore, rest, outside);

@@ -166,20 +166,19 @@ public final class ElectionsConfig {
    *     empty without {@code primacy.election.move-from}
    */
   public Optional<ElectionsConfig> moveFrom() {
-    return oldStore.map(
-        old ->
-            new ElectionsConfig(
-                node,
-                takesFreeName,
-                identity,
-                old.namespace,
-                timing,
-                shortestLease,
-                old.provider,
-                old.settings,
-                Optional.empty(),
-                clientOnly,
-                closesAtShutdown));
+    return oldStore.map(old ->
+        new ElectionsConfig(
+            node,
+            takesFreeName,
+            identity,
+            old.namespace,
+            timing,
+            shortestLease,
+            old.provider,
+            old.settings,
+            Optional.empty(),
+            clientOnly,
+            closesAtShutdown));
   }
 
   /**
@@ -262,10 +261,9 @@ public final class ElectionsConfig {
         + "\n"
         + settings
         + oldStore
-            .map(
-                old ->
-                    "\nmove-from namespace %s, provider %s\n%s"
-                        .formatted(old.namespace, old.provider.name(), old.settings))
+            .map(old ->
+                "\nmove-from namespace %s, provider %s\n%s"
+                    .formatted(old.namespace, old.provider.name(), old.settings))
             .orElse("");
   }
 

@@ -44,9 +44,8 @@ record OldStoreReader(
     }
     String configuredProvider = keys.getOrDefault(PROVIDER.name(), "").strip();
     Optional<ElectionProvider> provider =
-        givenProvider.or(
-            () ->
-                configuredProvider.isEmpty() ? Optional.empty() : findProvider(configuredProvider));
+        givenProvider.or(() ->
+            configuredProvider.isEmpty() ? Optional.empty() : findProvider(configuredProvider));
     String name =
         ProviderNames.resolve(
             configuredProvider, provider.map(ElectionProvider::name).stream().toList());
@@ -54,23 +53,21 @@ record OldStoreReader(
     Map<String, String> providerEntries = new TreeMap<>();
     // If the provider is unknown, other keys with a dot are skipped rather than reported, because
     // they could be valid settings of the intended provider.
-    keys.forEach(
-        (key, value) -> {
-          if (key.startsWith(name + ".")) {
-            providerEntries.put(key.substring(name.length() + 1), value);
-          } else if (provider.isPresent() || !key.contains(".")) {
-            generalEntries.put(key, value);
-          }
-        });
+    keys.forEach((key, value) -> {
+      if (key.startsWith(name + ".")) {
+        providerEntries.put(key.substring(name.length() + 1), value);
+      } else if (provider.isPresent() || !key.contains(".")) {
+        generalEntries.put(key, value);
+      }
+    });
     Settings general =
         Settings.check(PREFIX, List.of(PROVIDER, NAMESPACE), generalEntries, problems);
-    return provider.map(
-        found -> {
-          String prefix = PREFIX + name + ".";
-          Settings settings = Settings.check(prefix, found.settings(), providerEntries, problems);
-          ConfigReader.warnOfSurroundingSpaces(prefix, found.settings(), settings, providerEntries);
-          return new OldStore(found, settings, general.find(NAMESPACE).orElse(defaultNamespace));
-        });
+    return provider.map(found -> {
+      String prefix = PREFIX + name + ".";
+      Settings settings = Settings.check(prefix, found.settings(), providerEntries, problems);
+      ConfigReader.warnOfSurroundingSpaces(prefix, found.settings(), settings, providerEntries);
+      return new OldStore(found, settings, general.find(NAMESPACE).orElse(defaultNamespace));
+    });
   }
 
   private Optional<ElectionProvider> findProvider(String name) {

@@ -56,12 +56,11 @@ public record ShardGroup(
       throw new IllegalArgumentException(
           "rebalanceAfter is " + rebalanceAfter + ": write at most " + MAX_REBALANCE_AFTER + ".");
     }
-    weights.forEach(
-        (shard, weight) -> {
-          Names.requireValid("shard", shard);
-          Names.requireValid("election", name + "." + shard);
-          requirePositiveUpTo("The weight of shard '" + shard + "'", weight, MAX_WEIGHT);
-        });
+    weights.forEach((shard, weight) -> {
+      Names.requireValid("shard", shard);
+      Names.requireValid("election", name + "." + shard);
+      requirePositiveUpTo("The weight of shard '" + shard + "'", weight, MAX_WEIGHT);
+    });
     weights = Collections.unmodifiableMap(new TreeMap<>(weights));
   }
 

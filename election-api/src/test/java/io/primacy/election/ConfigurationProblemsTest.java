@@ -163,7 +163,8 @@ class ConfigurationProblemsTest extends LakeConfigurations {
           - primacy.election.node is missing (the name of this node, stable across restarts).
           - primacy.election.lake.conect is not a setting. Closest: primacy.election.lake.connect.
           - primacy.election.lake.connect is missing (where the service is).
-          - primacy.election.timing.lease = 1ms: write 100ms to 600s.""",
+          - primacy.election.timing.lease = 1ms: write 100ms to 600s.\
+        """,
         failure.getMessage());
   }
 }

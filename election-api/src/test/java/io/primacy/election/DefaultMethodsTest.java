@@ -28,10 +28,9 @@ class DefaultMethodsTest {
         .isInstanceOf(UnsupportedOperationException.class)
         .hasMessageEndingWith("has no locks.");
     elections
-        .observeLocks(
-            usage -> {
-              throw new AssertionError(usage);
-            })
+        .observeLocks(usage -> {
+          throw new AssertionError(usage);
+        })
         .close();
     assertThat(elections.watched("n2")).isEmpty();
     assertThat(elections.voters()).isEmpty();

@@ -181,7 +181,8 @@ class ElectionsConfigTest extends LakeConfigurations {
         connect = db1:2181
         password = ***
         session-timeout = PT4S
-        client.token = ***""",
+        client.token = ***\
+        """,
         config.toString());
     assertEquals(
         List.of("primacy.election.lake.password = ***: write a text that is not empty."),

@@ -30,11 +30,10 @@ abstract class LakeConfigurations {
   List<String> problems(Map<String, String> keysAndValues) {
     List<String> problems =
         assertThrows(ConfigurationException.class, () -> parse(keysAndValues)).problems();
-    problems.forEach(
-        problem -> {
-          assertEquals(".", problem.substring(problem.length() - 1), problem);
-          assertThat(problem).doesNotContain("..");
-        });
+    problems.forEach(problem -> {
+      assertEquals(".", problem.substring(problem.length() - 1), problem);
+      assertThat(problem).doesNotContain("..");
+    });
     return problems;
   }
 

@@ -15,12 +15,11 @@ public class LakeProvider implements ElectionProvider {
   static final Setting<String> CONNECT = Setting.text("connect", "where the service is");
   static final Setting<String> PASSWORD =
       Setting.text("password", "the password")
-          .checked(
-              text -> {
-                if (text.length() < 8) {
-                  throw new IllegalArgumentException("'" + text + "' is too short");
-                }
-              })
+          .checked(text -> {
+            if (text.length() < 8) {
+              throw new IllegalArgumentException("'" + text + "' is too short");
+            }
+          })
           .secret()
           .optional();
   static final Setting<Duration> SESSION =

@@ -76,41 +76,39 @@ class OtherSpiTest {
             }
             """));
     path.compiled(older, "a", "Ebb").offering("b", LakeProvider.class.getName());
-    path.in(
-        () -> {
-          Providers providers = Providers.onClassPath();
-          assertEquals(List.of("lake"), providers.available().stream().map(p -> p.name()).toList());
-          assertThat(providers.broken()).hasSize(1);
-          String reason = providers.broken().get(0);
-          assertThat(reason)
-              .startsWith("Ebb was built for another version of Primacy's SPI: it has no method")
-              .endsWith(REMEDY);
-          String refusal =
-              assertThrows(ConfigurationException.class, () -> providers.get("ebb")).getMessage();
-          assertEquals(reason + ".", refusal);
-          return null;
-        });
+    path.in(() -> {
+      Providers providers = Providers.onClassPath();
+      assertEquals(List.of("lake"), providers.available().stream().map(p -> p.name()).toList());
+      assertThat(providers.broken()).hasSize(1);
+      String reason = providers.broken().get(0);
+      assertThat(reason)
+          .startsWith("Ebb was built for another version of Primacy's SPI: it has no method")
+          .endsWith(REMEDY);
+      String refusal =
+          assertThrows(ConfigurationException.class, () -> providers.get("ebb")).getMessage();
+      assertEquals(reason + ".", refusal);
+      return null;
+    });
   }
 
   @Test
   void aBackendForAnotherSpiIsRefusedWhenItIsOpened() {
     path.compiled(classes, "a", "Tide", "TideBackend");
-    path.in(
-        () -> {
-          ElectionsConfig config =
-              ElectionsConfig.builder()
-                  .node("n1")
-                  .provider(Providers.onClassPath().get("tide"))
-                  .build();
-          String refusal =
-              assertThrows(BackendException.class, () -> Elections.open(config)).getMessage();
-          assertThat(refusal)
-              .isEqualTo(
-                  "TideBackend was built for another version of Primacy's SPI: it needs"
-                      + " io.primacy.election.spi.Cell"
-                      + REMEDY
-                      + ".");
-          return null;
-        });
+    path.in(() -> {
+      ElectionsConfig config =
+          ElectionsConfig.builder()
+              .node("n1")
+              .provider(Providers.onClassPath().get("tide"))
+              .build();
+      String refusal =
+          assertThrows(BackendException.class, () -> Elections.open(config)).getMessage();
+      assertThat(refusal)
+          .isEqualTo(
+              "TideBackend was built for another version of Primacy's SPI: it needs"
+                  + " io.primacy.election.spi.Cell"
+                  + REMEDY
+                  + ".");
+      return null;
+    });
   }
 }

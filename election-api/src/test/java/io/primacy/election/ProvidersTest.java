@@ -69,10 +69,9 @@ class ProvidersTest {
   }
 
   private String whyNot(String name) {
-    return path.in(
-        () ->
-            assertThrows(ConfigurationException.class, () -> Providers.onClassPath().get(name))
-                .getMessage());
+    return path.in(() ->
+        assertThrows(ConfigurationException.class, () -> Providers.onClassPath().get(name))
+            .getMessage());
   }
 
   private List<String> names() {

@@ -80,21 +80,21 @@ final class ServicePath {
   /** A provider that does nothing, as source, with more members. */
   static String source(String className, String providerName, String members) {
     return """
-        public class %s implements io.primacy.election.spi.ElectionProvider {
-          %s
-          public String name() { return "%s"; }
-          public java.util.List<io.primacy.election.spi.Setting<?>> settings() {
-            return java.util.List.of();
-          }
-          public java.util.Set<io.primacy.election.spi.Capability> capabilities() {
-            return java.util.Set.of();
-          }
-          public io.primacy.election.spi.ElectionBackend open(
-              io.primacy.election.spi.BackendContext context) {
-            throw new UnsupportedOperationException();
-          }
-        }
-        """
+    public class %s implements io.primacy.election.spi.ElectionProvider {
+      %s
+      public String name() { return "%s"; }
+      public java.util.List<io.primacy.election.spi.Setting<?>> settings() {
+        return java.util.List.of();
+      }
+      public java.util.Set<io.primacy.election.spi.Capability> capabilities() {
+        return java.util.Set.of();
+      }
+      public io.primacy.election.spi.ElectionBackend open(
+          io.primacy.election.spi.BackendContext context) {
+        throw new UnsupportedOperationException();
+      }
+    }
+    """
         .formatted(className, members, providerName);
   }
 

@@ -37,11 +37,10 @@ public final class Advice {
   public String complete(String text) {
     return COMMAND
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    NEEDS_NO_NAMESPACE.matcher(found.group()).find()
-                        ? found.group()
-                        : "'" + found.group(1) + option + "'"));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                NEEDS_NO_NAMESPACE.matcher(found.group()).find()
+                    ? found.group()
+                    : "'" + found.group(1) + option + "'"));
   }
 }

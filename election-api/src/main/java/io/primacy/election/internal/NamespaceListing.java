@@ -33,11 +33,10 @@ public interface NamespaceListing {
     return all.thenApply(paths -> paths.orElse(Set.of()))
         .exceptionallyCompose(
             error -> isRefusal(error) ? completedFuture(Set.of()) : failedFuture(error))
-        .thenCompose(
-            paths ->
-                paths.stream().anyMatch(path -> path.startsWith(namespace + "/"))
-                    ? completedFuture(paths)
-                    : listing.listNamespace(limit).thenApply(more -> union(paths, more)))
+        .thenCompose(paths ->
+            paths.stream().anyMatch(path -> path.startsWith(namespace + "/"))
+                ? completedFuture(paths)
+                : listing.listNamespace(limit).thenApply(more -> union(paths, more)))
         .thenApply(Optional::of);
   }
 

@@ -75,19 +75,17 @@ public final class VoterMonitor {
   private void check() {
     CompletableFuture.completedFuture(voterQuery)
         .thenCompose(Supplier::get)
-        .whenComplete(
-            (groups, failure) ->
-                loop.execute(
-                    () -> {
-                      if (failure == null) {
-                        onCheckResult(groups.stream().filter(VoterGroup::inUse).toList());
-                      } else {
-                        // DEBUG suffices, because reads and writes fail too, and their callers log
-                        // why.
-                        LOG.log(Level.DEBUG, "Cannot ask for the voters", failure);
-                        onCheckResult(List.of());
-                      }
-                    }));
+        .whenComplete((groups, failure) ->
+            loop.execute(() -> {
+              if (failure == null) {
+                onCheckResult(groups.stream().filter(VoterGroup::inUse).toList());
+              } else {
+                // DEBUG suffices, because reads and writes fail too, and their callers log
+                // why.
+                LOG.log(Level.DEBUG, "Cannot ask for the voters", failure);
+                onCheckResult(List.of());
+              }
+            }));
   }
 
   /*

@@ -26,16 +26,14 @@ record BlockingSessions(BlockingBackend backend) implements SharedSessions {
     QueuedWrite write = new QueuedWrite(path, seen.version(), closed, WritePurpose.SWEEP_SESSION);
     return backend
         .readPath(path, path)
-        .thenCompose(
-            found ->
-                found
-                        .filter(
-                            current ->
-                                current.version() == seen.version()
-                                    && Arrays.equals(current.value(), seen.value()))
-                        .isPresent()
-                    ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
-                    : completedFuture(false));
+        .thenCompose(found ->
+            found
+                    .filter(current ->
+                        current.version() == seen.version()
+                            && Arrays.equals(current.value(), seen.value()))
+                    .isPresent()
+                ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
+                : completedFuture(false));
   }
 
   private static CompletionStage<Boolean> isCommitted(WriteOutcome outcome) {

@@ -279,24 +279,22 @@ final class BlockingWorker implements CallQueue.Consumer {
       store.leaseEnd().set(System.nanoTime() + store.context().lease().toNanos());
     }
     Map<String, CompletableFuture<WriteOutcome>> conflicts = new HashMap<>();
-    results.forEach(
-        (path, result) -> {
-          Long version = versions.get(path);
-          if (version == null) {
-            conflicts.put(path, result);
-          } else {
-            result.complete(new WriteOutcome.Committed(version));
-            hintIfChanged(path, version);
-          }
-        });
+    results.forEach((path, result) -> {
+      Long version = versions.get(path);
+      if (version == null) {
+        conflicts.put(path, result);
+      } else {
+        result.complete(new WriteOutcome.Committed(version));
+        hintIfChanged(path, version);
+      }
+    });
     if (!conflicts.isEmpty()) {
       beginCall(conflicts.values());
       Map<String, StoredRecord> current = connection.read(conflicts.keySet());
       // The connection may skip a locked record. Such a write had no effect, so it stays queued.
       boolean hasSkipped = conflicts.keySet().removeAll(skippedPaths(batch.values(), current));
-      conflicts.forEach(
-          (path, result) ->
-              result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
+      conflicts.forEach((path, result) ->
+          result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
       current.forEach((path, record) -> hintIfChanged(path, record.version()));
       if (hasSkipped) {
         awaitWakeUp(System.nanoTime() + LOCKED_RECORD_BACKOFF.toNanos());
@@ -401,12 +399,11 @@ final class BlockingWorker implements CallQueue.Consumer {
     if (before == null || before != version) {
       store
           .loop()
-          .execute(
-              () -> {
-                if (isActive()) { // A replaced worker may report an old version.
-                  store.watchers().hint(path, version);
-                }
-              });
+          .execute(() -> {
+            if (isActive()) { // A replaced worker may report an old version.
+              store.watchers().hint(path, version);
+            }
+          });
     }
   }
 

@@ -69,14 +69,13 @@ public final class Calls {
     CompletableFuture<T> call = new CompletableFuture<>();
     End end = trackWithTimeout(call, request, unanswered);
     call.whenComplete((value, error) -> source.cancel(/* mayInterruptIfRunning= */ false));
-    source.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            loop.execute(() -> complete(call, () -> result.apply(value)));
-          } else {
-            loop.execute(() -> end.abort(String.valueOf(error.getMessage()), error));
-          }
-        });
+    source.whenComplete((value, error) -> {
+      if (error == null) {
+        loop.execute(() -> complete(call, () -> result.apply(value)));
+      } else {
+        loop.execute(() -> end.abort(String.valueOf(error.getMessage()), error));
+      }
+    });
     return call;
   }
 
@@ -111,9 +110,8 @@ public final class Calls {
   private <T> End trackWithTimeout(
       CompletableFuture<T> call, String request, Function<BackendException, T> unanswered) {
     End end =
-        new End(
-            (reason, cause) ->
-                complete(call, () -> unanswered.apply(failure(request, reason, cause))));
+        new End((reason, cause) ->
+            complete(call, () -> unanswered.apply(failure(request, reason, cause))));
     pendingCalls.add(end);
     Registration timer =
         loop.schedule(
@@ -121,11 +119,10 @@ public final class Calls {
             () ->
                 end.abort(
                     "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(), null));
-    call.whenComplete(
-        (value, error) -> {
-          pendingCalls.remove(end);
-          timer.close();
-        });
+    call.whenComplete((value, error) -> {
+      pendingCalls.remove(end);
+      timer.close();
+    });
     if (closed.get()) {
       endAsClosed(end);
     }

@@ -67,20 +67,19 @@ public final class Settings {
     Map<String, Object> values = new TreeMap<>();
     Map<String, String> passedThrough = new TreeMap<>();
     Map<String, Written> written = groupListElements(raw);
-    written.forEach(
-        (key, value) -> {
-          Setting<?> setting = declared.get(key);
-          if (setting != null && !setting.isPassThrough()) {
-            parse(prefix, setting, value, values, problems);
-          } else if (key.startsWith(UnlistedSettings.PREFIX)) {
-            // Primacy adds these internal keys itself, so no provider declares them.
-            values.put(key, value.text());
-          } else if (isBelowPassThrough(key, declarations)) {
-            passedThrough.put(key, value.text());
-          } else {
-            problems.accept(prefix + key, unknownKeyMessage(prefix, key, declared));
-          }
-        });
+    written.forEach((key, value) -> {
+      Setting<?> setting = declared.get(key);
+      if (setting != null && !setting.isPassThrough()) {
+        parse(prefix, setting, value, values, problems);
+      } else if (key.startsWith(UnlistedSettings.PREFIX)) {
+        // Primacy adds these internal keys itself, so no provider declares them.
+        values.put(key, value.text());
+      } else if (isBelowPassThrough(key, declarations)) {
+        passedThrough.put(key, value.text());
+      } else {
+        problems.accept(prefix + key, unknownKeyMessage(prefix, key, declared));
+      }
+    });
     for (Setting<?> setting : declarations) {
       if (setting.isRequired() && !written.containsKey(setting.name())) {
         String key = prefix + setting.name();
@@ -107,12 +106,11 @@ public final class Settings {
   public Map<String, String> below(Setting<String> passThrough) {
     String start = passThrough.name() + ".";
     Map<String, String> found = new LinkedHashMap<>();
-    passedThrough.forEach(
-        (key, value) -> {
-          if (key.startsWith(start)) {
-            found.put(key.substring(start.length()), value);
-          }
-        });
+    passedThrough.forEach((key, value) -> {
+      if (key.startsWith(start)) {
+        found.put(key.substring(start.length()), value);
+      }
+    });
     return found;
   }
 
@@ -122,12 +120,11 @@ public final class Settings {
     List<String> lines = new ArrayList<>();
     for (Setting<?> setting : declared.values()) {
       find(setting)
-          .ifPresent(
-              v ->
-                  lines.add(
-                      setting.name()
-                          + " = "
-                          + (setting.isSecret() ? "***" : Secrets.redactAny(v.toString()))));
+          .ifPresent(v ->
+              lines.add(
+                  setting.name()
+                      + " = "
+                      + (setting.isSecret() ? "***" : Secrets.redactAny(v.toString()))));
     }
     passedThrough.keySet().forEach(key -> lines.add(key + " = ***"));
     return String.join("\n", lines);
@@ -148,20 +145,18 @@ public final class Settings {
   private static Map<String, Written> groupListElements(Map<String, String> raw) {
     Map<String, Written> written = new TreeMap<>();
     Map<String, Map<Integer, String>> lists = new TreeMap<>();
-    raw.forEach(
-        (key, value) -> {
-          Matcher element = LIST_ELEMENT_KEY.matcher(key);
-          if (element.matches()) {
-            lists
-                .computeIfAbsent(element.group(1), list -> new TreeMap<>())
-                .put(Integer.valueOf(element.group(2)), value);
-          } else {
-            written.put(key, new Written(List.of(value), /* isList= */ false));
-          }
-        });
-    lists.forEach(
-        (key, values) ->
-            written.put(key, new Written(List.copyOf(values.values()), /* isList= */ true)));
+    raw.forEach((key, value) -> {
+      Matcher element = LIST_ELEMENT_KEY.matcher(key);
+      if (element.matches()) {
+        lists
+            .computeIfAbsent(element.group(1), list -> new TreeMap<>())
+            .put(Integer.valueOf(element.group(2)), value);
+      } else {
+        written.put(key, new Written(List.of(value), /* isList= */ false));
+      }
+    });
+    lists.forEach((key, values) ->
+        written.put(key, new Written(List.copyOf(values.values()), /* isList= */ true)));
     return written;
   }
 
@@ -186,11 +181,10 @@ public final class Settings {
 
   private static boolean isBelowPassThrough(String key, List<Setting<?>> declarations) {
     return declarations.stream()
-        .anyMatch(
-            setting ->
-                setting.isPassThrough()
-                    && key.startsWith(setting.name() + ".")
-                    && key.length() > setting.name().length() + 1);
+        .anyMatch(setting ->
+            setting.isPassThrough()
+                && key.startsWith(setting.name() + ".")
+                && key.length() > setting.name().length() + 1);
   }
 
   private static String unknownKeyMessage(

@@ -61,10 +61,9 @@ class LogWriterTest {
   @Test
   void theWriterSurvivesABrokenLoggerAndALackOfThreads() {
     try (ThreadShortage shortage = new ThreadShortage()) {
-      writer.write(
-          () -> {
-            throw new OutOfMemoryError("thrown by a test");
-          });
+      writer.write(() -> {
+        throw new OutOfMemoryError("thrown by a test");
+      });
       shortage.begin();
       writer.write(() -> written.add("without a thread"));
       shortage.end();

@@ -435,11 +435,10 @@ class BlockingBackendTest {
     permits.release(10);
     List<CompletionStage<WriteOutcome>> batch = new CopyOnWriteArrayList<>();
     try (BlockingBackend slow = open("batch", Duration.ofMinutes(2), Connection::new)) {
-      afterNextRead.set(
-          () -> {
-            batch.add(slow.write(KEY, 0, new byte[0]));
-            batch.add(slow.write(new RecordKey("elections", "b"), 0, new byte[0]));
-          });
+      afterNextRead.set(() -> {
+        batch.add(slow.write(KEY, 0, new byte[0]));
+        batch.add(slow.write(new RecordKey("elections", "b"), 0, new byte[0]));
+      });
       result(slow.read(KEY));
 
       for (CompletionStage<WriteOutcome> write : batch) {
@@ -455,11 +454,10 @@ class BlockingBackendTest {
     StoredRecord written = new StoredRecord(7, new byte[0]);
     AtomicReference<CompletionStage<Optional<StoredRecord>>> later = new AtomicReference<>();
     try (BlockingBackend slow = open("reads", Duration.ofMinutes(2), Connection::new)) {
-      afterNextRead.set(
-          () -> {
-            records.put("space/" + KEY, written);
-            later.set(slow.read(KEY));
-          });
+      afterNextRead.set(() -> {
+        records.put("space/" + KEY, written);
+        later.set(slow.read(KEY));
+      });
 
       assertThat(result(slow.read(KEY))).isEmpty();
       assertThat(result(later.get())).contains(written);

@@ -57,11 +57,10 @@ class CallbackThreadsTest {
   private void waitFor(int tasks) {
     CountDownLatch blocked = new CountDownLatch(tasks);
     for (int i = 0; i < tasks; i++) {
-      threads.execute(
-          () -> {
-            blocked.countDown();
-            waitFor(release);
-          });
+      threads.execute(() -> {
+        blocked.countDown();
+        waitFor(release);
+      });
     }
     waitFor(blocked);
   }
@@ -116,11 +115,10 @@ class CallbackThreadsTest {
     try (CallbackThreads pool = new CallbackThreads(name, clock)) {
       for (int blocked = 0; blocked <= 20; blocked++) {
         CountDownLatch begun = new CountDownLatch(1);
-        pool.execute(
-            () -> {
-              begun.countDown();
-              waitFor(release);
-            });
+        pool.execute(() -> {
+          begun.countDown();
+          waitFor(release);
+        });
         clock.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
         // Shorter than the wait of the blocked tasks, whose end would free a worker.
         assertTrue(begun.await(60, TimeUnit.SECONDS));
@@ -151,11 +149,10 @@ class CallbackThreadsTest {
   void aTaskThatThrowsCostsNoThread() {
     CountDownLatch thrown = new CountDownLatch(600);
     for (int i = 0; i < 600; i++) {
-      threads.execute(
-          () -> {
-            thrown.countDown();
-            throw new StackOverflowError("thrown by a test");
-          });
+      threads.execute(() -> {
+        thrown.countDown();
+        throw new StackOverflowError("thrown by a test");
+      });
     }
     waitFor(thrown);
     await("few threads are left").until(() -> alive() <= 3);
@@ -169,14 +166,13 @@ class CallbackThreadsTest {
     AtomicInteger interrupted = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(200);
     for (int i = 0; i < 200; i++) {
-      threads.execute(
-          () -> {
-            if (Thread.currentThread().isInterrupted()) {
-              interrupted.incrementAndGet();
-            }
-            Thread.currentThread().interrupt();
-            done.countDown();
-          });
+      threads.execute(() -> {
+        if (Thread.currentThread().isInterrupted()) {
+          interrupted.incrementAndGet();
+        }
+        Thread.currentThread().interrupt();
+        done.countDown();
+      });
     }
     waitFor(done);
     assertEquals(0, interrupted.get());

@@ -145,12 +145,11 @@ class SettingTest {
   void aFailedConditionSuppliesTheErrorMessage() {
     Setting<Integer> even =
         Setting.integer("even", "a number")
-            .checked(
-                number -> {
-                  if (number % 2 != 0) {
-                    throw new IllegalArgumentException("write an even number");
-                  }
-                });
+            .checked(number -> {
+              if (number % 2 != 0) {
+                throw new IllegalArgumentException("write an even number");
+              }
+            });
     assertEquals(4, even.parse("4"));
     assertEquals("write an even number", refusal(even, "3"));
     assertEquals("write a whole number", refusal(even, "three"));

@@ -78,10 +78,9 @@ class SettingsTest {
   @Test
   void aMessageThatEndsWithAFullStopGetsNoSecondOne() {
     Setting<String> strict =
-        CONNECT.checked(
-            value -> {
-              throw new IllegalArgumentException("Write nothing.");
-            });
+        CONNECT.checked(value -> {
+          throw new IllegalArgumentException("Write nothing.");
+        });
     Settings.check("", List.of(strict), Map.of("connect", "x"), problems);
     assertEquals(List.of("connect = 'x': Write nothing."), problems);
   }

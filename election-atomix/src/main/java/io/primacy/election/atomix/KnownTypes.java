@@ -48,11 +48,10 @@ final class KnownTypes implements Serializer {
   @Override
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Atomix's signature.
   public <T> T decode(byte[] bytes) {
-    return types.run(
-        kryo -> {
-          kryo.setMaxDepth(MAX_DEPTH);
-          return (T) kryo.readClassAndObject(new WholeMessage(bytes));
-        });
+    return types.run(kryo -> {
+      kryo.setMaxDepth(MAX_DEPTH);
+      return (T) kryo.readClassAndObject(new WholeMessage(bytes));
+    });
   }
 
   private static Namespace withoutClassLoading(Namespace types) {

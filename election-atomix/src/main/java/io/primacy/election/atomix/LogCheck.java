@@ -221,12 +221,11 @@ final class LogCheck {
    */
   private void requireKnown(long index, RaftLogEntry entry) {
     KnownCommands.problem(entry)
-        .ifPresent(
-            problem -> {
-              throw new BackendException(
-                  "Entry %d of the log in %s %s: install that version again. Nothing was changed."
-                      .formatted(index, logDir, problem));
-            });
+        .ifPresent(problem -> {
+          throw new BackendException(
+              "Entry %d of the log in %s %s: install that version again. Nothing was changed."
+                  .formatted(index, logDir, problem));
+        });
   }
 
   /* Returns the index of the latest complete snapshot, or 0. Atomix deletes incomplete ones. */

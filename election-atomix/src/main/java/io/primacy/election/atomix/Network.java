@@ -287,11 +287,10 @@ final class Network implements AutoCloseable {
             M request = decoder.apply(content);
             return handler
                 .apply(request)
-                .thenApply(
-                    answer -> {
-                      tap.onResponse(request, answer);
-                      return encoder.apply(answer);
-                    });
+                .thenApply(answer -> {
+                  tap.onResponse(request, answer);
+                  return encoder.apply(answer);
+                });
           });
       return CompletableFuture.completedFuture(null);
     }

@@ -48,26 +48,24 @@ final class OpenRequests {
     answer.whenComplete((value, error) -> open.remove(request));
     handler
         .get()
-        .whenComplete(
-            (value, error) -> {
-              if (error == null) {
-                answer.complete(value);
-              } else {
-                answer.completeExceptionally(error);
-              }
-            });
+        .whenComplete((value, error) -> {
+          if (error == null) {
+            answer.complete(value);
+          } else {
+            answer.completeExceptionally(error);
+          }
+        });
     return answer;
   }
 
   /** Starts listening for role changes. Must be called before the voter can become the leader. */
   void watch(RaftContext raft) {
-    raft.addRoleChangeListener(
-        role -> {
-          if (isLeader) {
-            failSoon(List.copyOf(open), raft);
-          }
-          isLeader = role == Role.LEADER;
-        });
+    raft.addRoleChangeListener(role -> {
+      if (isLeader) {
+        failSoon(List.copyOf(open), raft);
+      }
+      isLeader = role == Role.LEADER;
+    });
   }
 
   /*

@@ -103,16 +103,14 @@ final class PositionSurvey {
     network
         .ask(other, LogPosition.SUBJECT, new byte[0])
         .thenApply(bytes -> LogPosition.parse(new String(bytes, StandardCharsets.UTF_8)))
-        .whenComplete(
-            (position, error) ->
-                loop.execute(
-                    () -> {
-                      if (error == null) {
-                        answers.put(other, position);
-                        reportIfAllAnswered();
-                      }
-                      ended.complete(null);
-                    }));
+        .whenComplete((position, error) ->
+            loop.execute(() -> {
+              if (error == null) {
+                answers.put(other, position);
+                reportIfAllAnswered();
+              }
+              ended.complete(null);
+            }));
     return ended;
   }
 

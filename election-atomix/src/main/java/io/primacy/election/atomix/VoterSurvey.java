@@ -88,11 +88,10 @@ final class VoterSurvey {
     return network
         .ask(voter, SUBJECT, callTimeout.dividedBy(2))
         .thenApply(answer -> Report.decode(voter, answer))
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof NettyTransport.NoHandlerException
-                    ? queryPosition(voter).thenApply(end -> Report.forEarlierRelease(voter, end))
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            failure.getCause() instanceof NettyTransport.NoHandlerException
+                ? queryPosition(voter).thenApply(end -> Report.forEarlierRelease(voter, end))
+                : CompletableFuture.failedFuture(failure))
         .exceptionally(failure -> Report.unreachable(voter, network.problem(voter).orElse("")));
   }
 
@@ -115,13 +114,10 @@ final class VoterSurvey {
         report.logEnd().equals(Optional.of(newest))
             ? CompletableFuture.completedFuture(newest)
             : queryPositionAfterDelay(MemberId.from(name));
-    return end.handle(
-        (position, failure) ->
-            failure == null
-                    && position.term() >= newest.term()
-                    && position.index() >= newest.index()
-                ? new VoterStatus(name, State.UP_TO_DATE, "")
-                : new VoterStatus(name, State.NOT_READY, "its log is behind"));
+    return end.handle((position, failure) ->
+        failure == null && position.term() >= newest.term() && position.index() >= newest.index()
+            ? new VoterStatus(name, State.UP_TO_DATE, "")
+            : new VoterStatus(name, State.NOT_READY, "its log is behind"));
   }
 
   /* Queries again after a short delay, because the newest entries may still be in transit. */

@@ -83,12 +83,11 @@ final class ClientPortTest {
     AtomicLong version = new AtomicLong(TestVoters.commit(client, name, 0, "first"));
 
     await("a hint with a version")
-        .until(
-            () -> {
-              String value = "after " + version;
-              version.set(TestVoters.commit(voters.voter("n1"), name, version.get(), value));
-              return hints.stream().anyMatch(hint -> hint > 0);
-            });
+        .until(() -> {
+          String value = "after " + version;
+          version.set(TestVoters.commit(voters.voter("n1"), name, version.get(), value));
+          return hints.stream().anyMatch(hint -> hint > 0);
+        });
   }
 
   private ElectionBackend open(boolean clientOnly) {

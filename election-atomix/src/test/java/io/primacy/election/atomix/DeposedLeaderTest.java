@@ -23,31 +23,22 @@ final class DeposedLeaderTest {
 
   @Test
   void theLeaderStepsDownOnAConfigurationOfALaterTerm() throws Exception {
-    requireStepDown(
-        raft -> {
-          Configuration known = raft.getCluster().getConfiguration();
-          return raft.getRaftRole()
-              .onConfigure(
-                  new ConfigureRequest(
-                      raft.getTerm() + 1, "n2", known.index(), known.time(), known.members()));
-        });
+    requireStepDown(raft -> {
+      Configuration known = raft.getCluster().getConfiguration();
+      return raft.getRaftRole()
+          .onConfigure(
+              new ConfigureRequest(
+                  raft.getTerm() + 1, "n2", known.index(), known.time(), known.members()));
+    });
   }
 
   @Test
   void theLeaderStepsDownOnASnapshotOfALaterTerm() throws Exception {
-    requireStepDown(
-        raft ->
-            raft.getRaftRole()
-                .onInstall(
-                    new InstallRequest(
-                        raft.getTerm() + 1,
-                        MemberId.from("n2"),
-                        1000,
-                        1,
-                        1,
-                        0,
-                        new byte[1],
-                        false)));
+    requireStepDown(raft ->
+        raft.getRaftRole()
+            .onInstall(
+                new InstallRequest(
+                    raft.getTerm() + 1, MemberId.from("n2"), 1000, 1, 1, 0, new byte[1], false)));
   }
 
   private static void requireStepDown(Function<RaftContext, CompletableFuture<?>> request)

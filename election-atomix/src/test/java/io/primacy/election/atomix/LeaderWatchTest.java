@@ -122,24 +122,22 @@ final class LeaderWatchTest {
     Duration heartbeats = voters.raft(leader).getElectionTimeout();
     voters.ids().forEach(id -> voters.raft(id).setElectionTimeout(SILENCE));
     await("all keep an eye on " + leader)
-        .until(
-            () ->
-                voters.ids().stream()
-                    .filter(id -> !id.equals(leader))
-                    .allMatch(id -> voters.voter(id).voter().leaderWatch().isLongPollOpen()));
+        .until(() ->
+            voters.ids().stream()
+                .filter(id -> !id.equals(leader))
+                .allMatch(id -> voters.voter(id).voter().leaderWatch().isLongPollOpen()));
     TimeUnit.MILLISECONDS.sleep(heartbeats.toMillis());
     assertEquals(leader, voters.awaitLeader());
     // A voter that was asked for its vote in the meantime would leave the next election to others.
     voters
         .ids()
-        .forEach(
-            id ->
-                voters
-                    .voter(id)
-                    .voter()
-                    .leaderWatch()
-                    .stagger()
-                    .holdBack(System.nanoTime(), Duration.ZERO));
+        .forEach(id ->
+            voters
+                .voter(id)
+                .voter()
+                .leaderWatch()
+                .stagger()
+                .holdBack(System.nanoTime(), Duration.ZERO));
     return leader;
   }
 

@@ -85,10 +85,9 @@ final class LoneVoter implements AutoCloseable {
     long[] numbers = new long[1000];
     Arrays.fill(numbers, Long.MAX_VALUE);
     while (!Files.exists(log().resolve("election-2.log"))) {
-      onRaftThread(
-          raft ->
-              raft.getLogWriter()
-                  .append(new KeepAliveEntry(1, 1, numbers, numbers.clone(), numbers.clone())));
+      onRaftThread(raft ->
+          raft.getLogWriter()
+              .append(new KeepAliveEntry(1, 1, numbers, numbers.clone(), numbers.clone())));
     }
   }
 

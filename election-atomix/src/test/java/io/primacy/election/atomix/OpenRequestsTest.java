@@ -49,18 +49,17 @@ final class OpenRequestsTest {
     start("n1", "n2", "w");
 
     List<CompletableFuture<? extends RaftResponse>> answers =
-        onLeader(
-            () -> {
-              List<CompletableFuture<? extends RaftResponse>> sent =
-                  List.of(
-                      leader.getProtocol().command(leader.localMemberId(), write(1)),
-                      read(0),
-                      read(leader.getLastApplied() + 100), // The client has heard from a successor.
-                      keepAlive(),
-                      openSession());
-              leader.getThreadContext().execute(() -> leader.transition(Role.FOLLOWER));
-              return sent;
-            });
+        onLeader(() -> {
+          List<CompletableFuture<? extends RaftResponse>> sent =
+              List.of(
+                  leader.getProtocol().command(leader.localMemberId(), write(1)),
+                  read(0),
+                  read(leader.getLastApplied() + 100), // The client has heard from a successor.
+                  keepAlive(),
+                  openSession());
+          leader.getThreadContext().execute(() -> leader.transition(Role.FOLLOWER));
+          return sent;
+        });
 
     assertThat(answers).allSatisfy(answer -> assertStatus(Status.ERROR, answer));
   }
@@ -71,16 +70,15 @@ final class OpenRequestsTest {
     start("n1");
 
     List<CompletableFuture<CommandResponse>> answers =
-        onLeader(
-            () -> {
-              CompletableFuture<CommandResponse> first = leader.getRaftRole().onCommand(write(1));
-              // As if its other thread had stored an old value.
-              COUNT.set(leader.getSessions().getSession(session), 0L);
-              return List.of(
-                  first,
-                  leader.getRaftRole().onCommand(write(2)),
-                  leader.getRaftRole().onCommand(write(3)));
-            });
+        onLeader(() -> {
+          CompletableFuture<CommandResponse> first = leader.getRaftRole().onCommand(write(1));
+          // As if its other thread had stored an old value.
+          COUNT.set(leader.getSessions().getSession(session), 0L);
+          return List.of(
+              first,
+              leader.getRaftRole().onCommand(write(2)),
+              leader.getRaftRole().onCommand(write(3)));
+        });
 
     answers.forEach(answer -> assertStatus(Status.OK, answer));
     assertThat(onLeader(this::writesInLog)).containsExactly(1L, 2L, 3L);

@@ -138,11 +138,10 @@ final class ReplacedLogTest {
 
   @Test
   void aLogThatALeaderShortenedDuringARollbackIsAccepted() {
-    asEarlierRelease(
-        stock -> {
-          stock.truncate(5);
-          stock.append(new KeepAliveEntry(2, 1, new long[0], new long[0], new long[0]));
-        });
+    asEarlierRelease(stock -> {
+      stock.truncate(5);
+      stock.append(new KeepAliveEntry(2, 1, new long[0], new long[0], new long[0]));
+    });
 
     assertThat(voters.start("n1").voter().mayVote()).isTrue();
     assertThat(writer().getLastIndex()).isEqualTo(6);

@@ -139,12 +139,11 @@ final class SnapshotTest {
 
   private static void requireAll(
       TestVoters voters, String from, Map<String, Long> versions, int value) {
-    versions.forEach(
-        (name, version) -> {
-          StoredRecord found = TestVoters.readAtLast(voters.voter(from), name);
-          assertEquals(version, found.version(), name);
-          assertArrayEquals(TestVoters.bytes(value(name, value)), found.value(), name);
-        });
+    versions.forEach((name, version) -> {
+      StoredRecord found = TestVoters.readAtLast(voters.voter(from), name);
+      assertEquals(version, found.version(), name);
+      assertArrayEquals(TestVoters.bytes(value(name, value)), found.value(), name);
+    });
   }
 
   /* What this voter itself has applied, whoever leads. */

@@ -52,9 +52,8 @@ final class StaleAddressTest {
       echo(witness);
 
       await("the refusal")
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> ask(own)).hasMessageContaining("leads to the voter w"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> ask(own)).hasMessageContaining("leads to the voter w"));
     }
   }
 

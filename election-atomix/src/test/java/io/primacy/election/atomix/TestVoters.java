@@ -66,10 +66,9 @@ final class TestVoters extends LocalVoters<AtomixBackend> {
   @Override
   protected String states() {
     return started().keySet().stream()
-        .map(
-            id ->
-                "%s is %s in term %d, %s"
-                    .formatted(id, raft(id).getRole(), raft(id).getTerm(), raft(id).getState()))
+        .map(id ->
+            "%s is %s in term %d, %s"
+                .formatted(id, raft(id).getRole(), raft(id).getTerm(), raft(id).getState()))
         .collect(Collectors.joining("; "));
   }
 

@@ -115,13 +115,11 @@ final class TlsTest {
   /* With the reason. The first calls can end before there is one. */
   private static void requireRefusal(ElectionBackend client, String reason) {
     await(reason)
-        .until(
-            () ->
-                assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
-                            .getCause()
-                        instanceof BackendException e
-                    && e.isRefusal()
-                    && e.getMessage().contains(reason));
+        .until(() ->
+            assertThrows(CompletionException.class, () -> TestVoters.read(client, "x")).getCause()
+                    instanceof BackendException e
+                && e.isRefusal()
+                && e.getMessage().contains(reason));
     assertTrue(
         TestVoters.write(client, "x", 0, "value") instanceof WriteOutcome.Unknown write
             && write.cause() instanceof BackendException e

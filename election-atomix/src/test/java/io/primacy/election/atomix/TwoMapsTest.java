@@ -56,13 +56,12 @@ final class TwoMapsTest {
         int[] use = new int[1];
         await("a snapshot")
             .atMost(Duration.ofSeconds(60))
-            .until(
-                () -> {
-                  use[0]++;
-                  first.write("first-" + use[0], "1");
-                  second.write("second-" + use[0], "2");
-                  return compacted.isDone();
-                });
+            .until(() -> {
+              use[0]++;
+              first.write("first-" + use[0], "1");
+              second.write("second-" + use[0], "2");
+              return compacted.isDone();
+            });
 
         voters.stop("n1");
         voters.start("n1");

@@ -82,11 +82,10 @@ final class UnknownCommandTest {
           voters.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
 
       await(behind + " has left")
-          .until(
-              () -> {
-                sendLaterCommand(voters.raft(leader), behind);
-                return voters.voter(behind).voter().describeVoters().contains(LATER);
-              });
+          .until(() -> {
+            sendLaterCommand(voters.raft(leader), behind);
+            return voters.voter(behind).voter().describeVoters().contains(LATER);
+          });
 
       assertThat(voters.voter(behind).voter().describeVoters())
           .endsWith(
@@ -122,13 +121,12 @@ final class UnknownCommandTest {
       from.getProtocol().install(MemberId.from(behind), request);
 
       await(behind + " has left")
-          .until(
-              () ->
-                  voters
-                      .voter(behind)
-                      .voter()
-                      .describeVoters()
-                      .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
+          .until(() ->
+              voters
+                  .voter(behind)
+                  .voter()
+                  .describeVoters()
+                  .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
       assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);
       voters.start(behind); // The snapshot was not stored.

@@ -32,11 +32,10 @@ final class VotingTest {
     voter.restartAt(1, 0);
     assertThat(voter.grantsVote(N2, 5)).isTrue();
 
-    voter.onRaftThread(
-        raft -> {
-          raft.setLeader(N2);
-          raft.setLeader(null);
-        });
+    voter.onRaftThread(raft -> {
+      raft.setLeader(N2);
+      raft.setLeader(null);
+    });
 
     assertThat(voter.grantsVote(W, 5)).isFalse();
     assertThatThrownBy(() -> voter.raft().getProtocol().vote(W, voteRequest(N1, 5)).join())
@@ -134,15 +133,14 @@ final class VotingTest {
     await().until(() -> voter.raft().getCluster().getMemberState(N2) != null);
     CompletableFuture<Long> lastIndex = new CompletableFuture<>();
 
-    voter.onRaftThread(
-        raft -> {
-          raft.getCluster().getMemberState(N2).setMatchIndex(1);
-          FirstCommit.watch(raft);
-          raft.getThreadContext()
-              .schedule(
-                  raft.getHeartbeatInterval(),
-                  () -> lastIndex.complete(raft.getLogWriter().getLastIndex()));
-        });
+    voter.onRaftThread(raft -> {
+      raft.getCluster().getMemberState(N2).setMatchIndex(1);
+      FirstCommit.watch(raft);
+      raft.getThreadContext()
+          .schedule(
+              raft.getHeartbeatInterval(),
+              () -> lastIndex.complete(raft.getLogWriter().getLastIndex()));
+    });
 
     assertThat(lastIndex.join()).isEqualTo(1);
   }
@@ -153,11 +151,10 @@ final class VotingTest {
     voter.append(1);
     await().until(() -> voter.raft().getCluster().getMemberState(N2) != null);
 
-    voter.onRaftThread(
-        raft -> {
-          raft.getCluster().getMemberState(N2).setMatchIndex(1);
-          FirstCommit.advance(raft);
-        });
+    voter.onRaftThread(raft -> {
+      raft.getCluster().getMemberState(N2).setMatchIndex(1);
+      FirstCommit.advance(raft);
+    });
 
     assertThat(voter.raft().getLogWriter().getLastIndex()).isEqualTo(2);
     assertThat(voter.raft().getLogWriter().getLastEntry().entry().term()).isEqualTo(2);

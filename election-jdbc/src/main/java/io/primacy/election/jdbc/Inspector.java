@@ -166,12 +166,11 @@ final class Inspector {
   private ServerState requireTables() throws SQLException {
     return server
         .find()
-        .orElseThrow(
-            () ->
-                BackendException.refused(
-                    primary.title()
-                        + " does not contain Primacy's tables, so there is nothing to"
-                        + " recover. Check the database URL."));
+        .orElseThrow(() ->
+            BackendException.refused(
+                primary.title()
+                    + " does not contain Primacy's tables, so there is nothing to"
+                    + " recover. Check the database URL."));
   }
 
   /** Refreshes the cache, and returns the versions of all records. */
@@ -269,39 +268,36 @@ final class Inspector {
 
     @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> rewrites) {
-      return run(
-          () -> {
-            List<Rewrite> batch = new ArrayList<>();
-            int bytes = 0;
-            for (Rewrite record : rewrites) {
-              if (batch.size() == RECORDS_PER_READ || bytes > BYTES_PER_WRITE) {
-                sql.rewrite(batch, floor + 1);
-                batch = new ArrayList<>();
-                bytes = 0;
-              }
-              batch.add(record);
-              bytes += record.value().map(value -> value.length).orElse(0);
-            }
+      return run(() -> {
+        List<Rewrite> batch = new ArrayList<>();
+        int bytes = 0;
+        for (Rewrite record : rewrites) {
+          if (batch.size() == RECORDS_PER_READ || bytes > BYTES_PER_WRITE) {
             sql.rewrite(batch, floor + 1);
-          });
+            batch = new ArrayList<>();
+            bytes = 0;
+          }
+          batch.add(record);
+          bytes += record.value().map(value -> value.length).orElse(0);
+        }
+        sql.rewrite(batch, floor + 1);
+      });
     }
 
     @Override
     public CompletionStage<Void> finish(long floor) {
-      return run(
-          () -> {
-            sql.finish(progressVersion, floor);
-            updateNotedPlace();
-          });
+      return run(() -> {
+        sql.finish(progressVersion, floor);
+        updateNotedPlace();
+      });
     }
 
     private CompletionStage<Void> run(Step step) {
       return executor
-          .submit(
-              () -> {
-                step.execute();
-                return step;
-              })
+          .submit(() -> {
+            step.execute();
+            return step;
+          })
           .thenRun(() -> {});
     }
   }

@@ -153,16 +153,14 @@ final class KubernetesBackend implements ElectionBackend {
    */
   private static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> source) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    source.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            result.complete(value);
-          } else {
-            boolean isWrapped =
-                failure instanceof CompletionException && failure.getCause() != null;
-            result.completeExceptionally(isWrapped ? failure.getCause() : failure);
-          }
-        });
+    source.whenComplete((value, failure) -> {
+      if (failure == null) {
+        result.complete(value);
+      } else {
+        boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+        result.completeExceptionally(isWrapped ? failure.getCause() : failure);
+      }
+    });
     return result;
   }
 

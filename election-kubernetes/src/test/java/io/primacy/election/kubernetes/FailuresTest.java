@@ -143,12 +143,11 @@ final class FailuresTest {
 
     // On a busy machine, this process can give up before the answer arrives.
     Stores.await("answer 504")
-        .until(
-            () -> {
-              BackendException cause = cause(write(store, version, "two"));
-              assertFalse(cause.isRefusal(), cause.getMessage());
-              return cause.getMessage().contains("answered 504");
-            });
+        .until(() -> {
+          BackendException cause = cause(write(store, version, "two"));
+          assertFalse(cause.isRefusal(), cause.getMessage());
+          return cause.getMessage().contains("answered 504");
+        });
 
     processes.signalEtcd("CONT");
     // Whatever has happened to it: from now on, only the version that was read counts.

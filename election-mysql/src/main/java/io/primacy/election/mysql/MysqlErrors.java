@@ -128,11 +128,10 @@ final class MysqlErrors {
   static boolean isUntrusted(SQLException e) {
     return UNTRUSTED.matcher(withCause(e)).find()
         || causes(e).stream()
-            .anyMatch(
-                cause ->
-                    cause instanceof CertificateException
-                        || cause instanceof CertPathBuilderException
-                        || cause instanceof CertPathValidatorException);
+            .anyMatch(cause ->
+                cause instanceof CertificateException
+                    || cause instanceof CertPathBuilderException
+                    || cause instanceof CertPathValidatorException);
   }
 
   private static String remedy(SQLException e, String message) {

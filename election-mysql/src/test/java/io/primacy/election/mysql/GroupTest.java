@@ -277,10 +277,9 @@ final class GroupTest {
       await("the refusal")
           .ignoreExceptions()
           .atMost(Nodes.LEASE.multipliedBy(10))
-          .untilAsserted(
-              () ->
-                  assertThat(Nodes.get(node.operations().pendingRecovery()).orElse(""))
-                      .contains("runs outside its cluster", "Bring the primary back"));
+          .untilAsserted(() ->
+              assertThat(Nodes.get(node.operations().pendingRecovery()).orElse(""))
+                  .contains("runs outside its cluster", "Bring the primary back"));
       assertThat(sql(server.url(), CONTENT)).isEqualTo(before);
 
       Nodes.accept(url);
@@ -312,10 +311,9 @@ final class GroupTest {
       for (MysqlServer member : members) {
         await("a member that has caught up")
             .ignoreExceptions()
-            .until(
-                () ->
-                    sql(member.administratorUrl(), STATUS + "'wsrep_local_state_comment'")
-                        .equals("Synced"));
+            .until(() ->
+                sql(member.administratorUrl(), STATUS + "'wsrep_local_state_comment'")
+                    .equals("Synced"));
       }
       MysqlServer used =
           await("one connection").until(() -> inUse(members), found -> found.size() == 1).get(0);
@@ -382,13 +380,12 @@ final class GroupTest {
         sql(server.administratorUrl(), statement);
       }
       await("the member is online")
-          .until(
-              () ->
-                  sql(
-                          server.administratorUrl(),
-                          "SELECT COUNT(*) FROM performance_schema.replication_group_members"
-                              + " WHERE MEMBER_STATE = 'ONLINE'")
-                      .equals(Integer.toString(number + 1)));
+          .until(() ->
+              sql(
+                      server.administratorUrl(),
+                      "SELECT COUNT(*) FROM performance_schema.replication_group_members"
+                          + " WHERE MEMBER_STATE = 'ONLINE'")
+                  .equals(Integer.toString(number + 1)));
       return server;
     } catch (Exception | AssertionError e) {
       server.close();

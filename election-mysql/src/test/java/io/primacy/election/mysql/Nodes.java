@@ -105,11 +105,10 @@ final class Nodes {
     return get(
         backend
             .read(new RecordKey("elections", name))
-            .thenApply(
-                found ->
-                    found
-                        .map(record -> new String(record.value(), StandardCharsets.UTF_8))
-                        .orElse("nothing"))
+            .thenApply(found ->
+                found
+                    .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+                    .orElse("nothing"))
             .exceptionally(Nodes::message));
   }
 

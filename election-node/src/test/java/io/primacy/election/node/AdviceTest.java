@@ -40,19 +40,18 @@ class AdviceTest {
     }
     assertThat(suggested)
         .hasSizeGreaterThan(10)
-        .allSatisfy(
-            command -> {
-              String completed = Advice.forNamespace("shop").complete("'primacy " + command + "'");
-              String[] words =
-                  completed
-                      .replaceAll("'primacy |'", "")
-                      .replaceAll("%(\\d\\$)?[sd]", "1")
-                      .strip()
-                      .split(" +");
-              Assertions.assertThatCode(() -> Main.commandLine(words).parseArgs(words))
-                  .as(command)
-                  .doesNotThrowAnyException();
-            });
+        .allSatisfy(command -> {
+          String completed = Advice.forNamespace("shop").complete("'primacy " + command + "'");
+          String[] words =
+              completed
+                  .replaceAll("'primacy |'", "")
+                  .replaceAll("%(\\d\\$)?[sd]", "1")
+                  .strip()
+                  .split(" +");
+          Assertions.assertThatCode(() -> Main.commandLine(words).parseArgs(words))
+              .as(command)
+              .doesNotThrowAnyException();
+        });
   }
 
   @Test

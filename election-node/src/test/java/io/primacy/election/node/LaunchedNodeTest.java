@@ -107,11 +107,10 @@ class LaunchedNodeTest {
 
     assertThat(Stream.concat(Stream.of(supervisor.toHandle()), supervisor.children()))
         .hasSize(2)
-        .allSatisfy(
-            process ->
-                assertThat(Path.of("/proc/" + process.pid() + "/cmdline"))
-                    .content()
-                    .doesNotContain("Lantern77"));
+        .allSatisfy(process ->
+            assertThat(Path.of("/proc/" + process.pid() + "/cmdline"))
+                .content()
+                .doesNotContain("Lantern77"));
     shell("java/bin/jcmd " + supervisor.pid() + " VM.system_properties >properties");
     assertThat(directory.resolve("properties")).content().contains("keyStorePassword=Lantern77");
   }

@@ -76,11 +76,10 @@ final class ApplicationSchema {
     return ELEMENT
         .matcher(searchPath)
         .results()
-        .map(
-            element ->
-                element.group(1) == null
-                    ? element.group(2).toLowerCase(Locale.ROOT)
-                    : element.group(1).replace("\"\"", "\""))
+        .map(element ->
+            element.group(1) == null
+                ? element.group(2).toLowerCase(Locale.ROOT)
+                : element.group(1).replace("\"\"", "\""))
         .toList();
   }
 }

@@ -239,10 +239,9 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     String url =
         SERVERS
             .matcher(raw)
-            .replaceFirst(
-                found ->
-                    Matcher.quoteReplacement(
-                        ServerList.requireCommas(found.group()).replaceAll("\\s*,\\s*", ",")));
+            .replaceFirst(found ->
+                Matcher.quoteReplacement(
+                    ServerList.requireCommas(found.group()).replaceAll("\\s*,\\s*", ",")));
     // The driver cannot parse user:password@host.
     boolean hasUser = LOGIN_BEFORE_HOST.matcher(url).lookingAt();
     if (hasUser) {

@@ -127,12 +127,11 @@ final class PostgresRecoverySql implements RecoverySql {
   @Override
   public Optional<String> missingPermission() throws SQLException {
     return missingGrant(database)
-        .map(
-            grant ->
-                "This role may not raise the versions. Run 'primacy accept --reason"
-                    + " old-server-stopped' as the owner of the schema, or ask an administrator to"
-                    + " run this in the database:\n"
-                    + grant);
+        .map(grant ->
+            "This role may not raise the versions. Run 'primacy accept --reason"
+                + " old-server-stopped' as the owner of the schema, or ask an administrator to"
+                + " run this in the database:\n"
+                + grant);
   }
 
   /** Returns the GRANT that this role needs to advance the version sequence, if it lacks it. */

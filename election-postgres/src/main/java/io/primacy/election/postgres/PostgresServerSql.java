@@ -167,12 +167,11 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
       throws SQLException {
     String condition =
         lineage
-            .map(
-                actual ->
-                    "system = 0 OR system = "
-                        + actual.system()
-                        + " AND timeline = "
-                        + actual.timeline())
+            .map(actual ->
+                "system = 0 OR system = "
+                    + actual.system()
+                    + " AND timeline = "
+                    + actual.timeline())
             .orElse("true");
     return database.number("SELECT count(*) FROM %s.server WHERE " + condition) > 0;
   }

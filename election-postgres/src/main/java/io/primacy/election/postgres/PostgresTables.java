@@ -129,15 +129,14 @@ final class PostgresTables {
               + setupSql(database, Use.WRITE),
           e);
     }
-    searchPathFix.ifPresent(
-        statement ->
-            LOG.log(
-                Level.WARNING,
-                "The schema {0} has the name of the role, so new tables there would hide those of"
-                    + " the application. To prevent that, Primacy has run: {1} Connections that"
-                    + " are already open keep their search_path, so do not create tables on them.",
-                schema,
-                statement));
+    searchPathFix.ifPresent(statement ->
+        LOG.log(
+            Level.WARNING,
+            "The schema {0} has the name of the role, so new tables there would hide those of"
+                + " the application. To prevent that, Primacy has run: {1} Connections that"
+                + " are already open keep their search_path, so do not create tables on them.",
+            schema,
+            statement));
   }
 
   private static void addRow(PostgresConnection database) throws SQLException {

@@ -20,9 +20,8 @@ record PostgresThreads(String node, EventLoop loop) {
   }
 
   private void rethrowOnLoop(Thread thread, Throwable failure) {
-    loop.execute(
-        () -> {
-          throw new AssertionError(thread.getName() + " has ended", failure);
-        });
+    loop.execute(() -> {
+      throw new AssertionError(thread.getName() + " has ended", failure);
+    });
   }
 }

@@ -131,15 +131,14 @@ final class SearchPath {
               + " Then run 'primacy doctor' as this role before you start it.");
     }
     return reorderingSql()
-        .map(
-            sql ->
-                cause
-                    + "It comes first there, so the application's next migration can create empty"
-                    + " tables that hide those in "
-                    + tablesInOtherSchemas.get(0).schema()
-                    + ". Before the next start, run this in the database: "
-                    + sql
-                    + Dialect.END_OF_SQL);
+        .map(sql ->
+            cause
+                + "It comes first there, so the application's next migration can create empty"
+                + " tables that hide those in "
+                + tablesInOtherSchemas.get(0).schema()
+                + ". Before the next start, run this in the database: "
+                + sql
+                + Dialect.END_OF_SQL);
   }
 
   private List<String> duplicates() {

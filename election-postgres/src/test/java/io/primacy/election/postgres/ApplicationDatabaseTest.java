@@ -204,10 +204,9 @@ final class ApplicationDatabaseTest {
   @Test
   void aTokenThatCannotBeReadIsReported() {
     HikariDataSource pool = pool(URL);
-    pool.setCredentialsProvider(
-        () -> {
-          throw new IllegalStateException("the token service does not answer");
-        });
+    pool.setCredentialsProvider(() -> {
+      throw new IllegalStateException("the token service does not answer");
+    });
     ApplicationDatabase database = new ApplicationDatabase(pool);
     String message = assertThrows(BackendException.class, database::login).getMessage();
     assertThat(message).endsWith("the token service does not answer");

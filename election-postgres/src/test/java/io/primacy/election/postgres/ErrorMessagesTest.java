@@ -287,14 +287,13 @@ final class ErrorMessagesTest {
 
     @Override
     public void execute(Runnable task) {
-      loop.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (Error e) {
-              seen.add(e);
-            }
-          });
+      loop.execute(() -> {
+        try {
+          task.run();
+        } catch (Error e) {
+          seen.add(e);
+        }
+      });
     }
 
     @Override
@@ -363,11 +362,10 @@ final class ErrorMessagesTest {
     try (ElectionBackend backend = Nodes.open("n1", url, settings)) {
       String[] message = {""};
       await("PostgreSQL answers")
-          .until(
-              () -> {
-                message[0] = unknown(write(backend, "ledger", 0, "1"));
-                return !message[0].contains("has not answered yet");
-              });
+          .until(() -> {
+            message[0] = unknown(write(backend, "ledger", 0, "1"));
+            return !message[0].contains("has not answered yet");
+          });
       return message[0];
     }
   }

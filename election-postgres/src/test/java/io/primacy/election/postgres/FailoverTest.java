@@ -275,14 +275,13 @@ final class FailoverTest {
     assertThat(awaitLeader()).isGreaterThan(second);
     for (Node node : nodes) {
       await(node.name + " reaches the new primary")
-          .until(
-              () ->
-                  sql(
-                          standby,
-                          "SELECT count(*) FROM primacy.record WHERE path LIKE '%/sessions/"
-                              + node.name
-                              + "'")
-                      .equals("1"));
+          .until(() ->
+              sql(
+                      standby,
+                      "SELECT count(*) FROM primacy.record WHERE path LIKE '%/sessions/"
+                          + node.name
+                          + "'")
+                  .equals("1"));
     }
   }
 

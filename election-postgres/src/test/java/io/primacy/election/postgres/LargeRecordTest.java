@@ -31,10 +31,9 @@ final class LargeRecordTest {
       String beginning = "x".repeat(StoredRecord.MAX_BYTES + 1);
       await("the beginning is read").until(() -> read(node, "ledger").equals(beginning));
       await("a conflict shows the beginning")
-          .until(
-              () ->
-                  write(node, "ledger", before, "lost") instanceof WriteOutcome.Conflict conflict
-                      && conflict.current().orElseThrow().value().length == beginning.length());
+          .until(() ->
+              write(node, "ledger", before, "lost") instanceof WriteOutcome.Conflict conflict
+                  && conflict.current().orElseThrow().value().length == beginning.length());
 
       long version = Long.parseLong(sql(server, "SELECT max(version) FROM primacy.record"));
       committed(write(node, "ledger", version, "after"));

@@ -145,11 +145,10 @@ final class NotificationsTest {
   private static List<Long> notifiedUpTo(long last, Connection listener) {
     List<Long> versions = new CopyOnWriteArrayList<>();
     await("the notification of version " + last)
-        .until(
-            () -> {
-              versions.addAll(notified(listener));
-              return versions.contains(last);
-            });
+        .until(() -> {
+          versions.addAll(notified(listener));
+          return versions.contains(last);
+        });
     return versions;
   }
 

@@ -63,11 +63,10 @@ final class PauseTest {
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop'");
         // With growing pauses, two connections are refused at most 26 times in that time.
         await("40 logins")
-            .until(
-                () -> {
-                  Nodes.read(backend, "ledger");
-                  return refusals(server) >= 40;
-                });
+            .until(() -> {
+              Nodes.read(backend, "ledger");
+              return refusals(server) >= 40;
+            });
       }
     }
   }

@@ -165,13 +165,12 @@ final class PoolsTest {
       assertConnects(new ApplicationDatabaseTest.Wrapper(pool));
     }
     try (AgroalDataSource pool =
-        agroal(
-            login ->
-                login
-                    .connectionProviderClass(PGSimpleDataSource.class)
-                    .jdbcProperty("serverName", "127.0.0.1")
-                    .jdbcProperty("portNumber", "" + server.port())
-                    .jdbcProperty("databaseName", "postgres"))) {
+        agroal(login ->
+            login
+                .connectionProviderClass(PGSimpleDataSource.class)
+                .jdbcProperty("serverName", "127.0.0.1")
+                .jdbcProperty("portNumber", "" + server.port())
+                .jdbcProperty("databaseName", "postgres"))) {
       assertConnects(pool);
     }
   }

@@ -137,12 +137,9 @@ final class ProblemsTest {
         Thread backup = new Thread(() -> copySlowly(files), "backup");
         backup.start();
         await("three connections for replication")
-            .until(
-                () ->
-                    sql(
-                            server,
-                            "SELECT string_agg(state, ' ' ORDER BY state) FROM pg_stat_replication")
-                        .equals("backup streaming streaming"));
+            .until(() ->
+                sql(server, "SELECT string_agg(state, ' ' ORDER BY state) FROM pg_stat_replication")
+                    .equals("backup streaming streaming"));
         assertEquals(List.of(), Nodes.get(backend.warnings("n1")));
 
         sql(server, "ALTER SYSTEM SET synchronous_standby_names = '*'");

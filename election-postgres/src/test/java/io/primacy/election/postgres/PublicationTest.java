@@ -80,11 +80,10 @@ final class PublicationTest {
         backup.commit();
 
         await("the key")
-            .until(
-                () -> {
-                  assertEquals("1", read(backend, "ledger"));
-                  return sql(server, KEYS.formatted("locked")).equals("1");
-                });
+            .until(() -> {
+              assertEquals("1", read(backend, "ledger"));
+              return sql(server, KEYS.formatted("locked")).equals("1");
+            });
         assertEquals(before, sql(server, connection));
       }
     }

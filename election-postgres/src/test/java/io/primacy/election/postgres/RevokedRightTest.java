@@ -90,22 +90,18 @@ final class RevokedRightTest {
 
       for (Elections each : new Elections[] {first, second}) {
         await("the remedy")
-            .until(
-                () ->
-                    each.session()
-                        .refusal()
-                        .filter(
-                            why ->
-                                why.contains(
-                                    "GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop"))
-                        .isPresent());
+            .until(() ->
+                each.session()
+                    .refusal()
+                    .filter(why ->
+                        why.contains("GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop"))
+                    .isPresent());
       }
       Nodes.sql(server, "GRANT INSERT, UPDATE ON primacy.record TO shop");
       await("a leader")
-          .until(
-              () ->
-                  first.election("ledger").leadership().isPresent()
-                      || second.election("ledger").leadership().isPresent());
+          .until(() ->
+              first.election("ledger").leadership().isPresent()
+                  || second.election("ledger").leadership().isPresent());
       // If n2 leads, n1 may not have written again yet.
       await("the session of n1").until(() -> first.session().state() == SessionView.State.OPEN);
       assertEquals(SessionView.State.OPEN, first.session().state());

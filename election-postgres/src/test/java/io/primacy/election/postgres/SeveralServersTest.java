@@ -104,13 +104,10 @@ final class SeveralServersTest {
 
       sql(standby, "SELECT pg_promote()");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(warnings(backend))
-                      .contains(
-                          WARNING,
-                          "uses 127.0.0.1:" + primary.port(),
-                          "127.0.0.1:" + standby.port()));
+          .untilAsserted(() ->
+              assertThat(warnings(backend))
+                  .contains(
+                      WARNING, "uses 127.0.0.1:" + primary.port(), "127.0.0.1:" + standby.port()));
 
       sql(standby, "ALTER SYSTEM SET default_transaction_read_only = on");
       sql(standby, "SELECT pg_reload_conf()");

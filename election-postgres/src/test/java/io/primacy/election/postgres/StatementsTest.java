@@ -238,11 +238,10 @@ final class StatementsTest {
     try {
       requireStandby("absent");
 
-      assertFailsIfCancelled(
-          () -> {
-            history.awaitReplication();
-            return "replicated";
-          });
+      assertFailsIfCancelled(() -> {
+        history.awaitReplication();
+        return "replicated";
+      });
       assertFailsIfCancelled(() -> records.replace(List.of(new Write(LOW, 5, VALUE))));
       assertThat(records.read(List.of(LOW)).areReplicated()).isTrue();
       assertThat(history.mayHaveChanged(/* mayWrite= */ true)).isTrue();
@@ -263,14 +262,13 @@ final class StatementsTest {
     String cancel =
         "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     await("a commit waits")
-        .until(
-            () -> {
-              if (running.get() == null || running.get().isDone()) {
-                running.set(new FutureTask<>(call));
-                OwnThread.start(running.get());
-              }
-              return !sql(server, cancel).isEmpty();
-            });
+        .until(() -> {
+          if (running.get() == null || running.get().isDone()) {
+            running.set(new FutureTask<>(call));
+            OwnThread.start(running.get());
+          }
+          return !sql(server, cancel).isEmpty();
+        });
     assertThatThrownBy(running.get()::get).hasCauseInstanceOf(SQLException.class);
   }
 

@@ -157,10 +157,9 @@ final class SynchronousStandbyTest {
       for (int i = 0; i < 3; i++) {
         String record = "notified" + i;
         await("a write is confirmed")
-            .until(
-                () ->
-                    write(a, record, 0, "x") instanceof WriteOutcome.Committed
-                        || read(a, record).equals("x"));
+            .until(() ->
+                write(a, record, 0, "x") instanceof WriteOutcome.Committed
+                    || read(a, record).equals("x"));
       }
       assertEquals(before, sql(primary, connection));
     } finally {
@@ -191,12 +190,11 @@ final class SynchronousStandbyTest {
       others.add(other);
       String record = "busy" + i;
       writers.add(
-          new Thread(
-              () -> {
-                for (long version = 0; !done.get(); ) {
-                  version = replaced(other, record, version);
-                }
-              }));
+          new Thread(() -> {
+            for (long version = 0; !done.get(); ) {
+              version = replaced(other, record, version);
+            }
+          }));
     }
     writers.forEach(Thread::start);
     try {

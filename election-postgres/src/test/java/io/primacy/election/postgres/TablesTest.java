@@ -190,11 +190,10 @@ final class TablesTest {
   private static void awaitAnswer(boolean isPermitted, Question question) throws Exception {
     String[] answer = {""};
     await("an answer of PostgreSQL")
-        .until(
-            () -> {
-              answer[0] = question.ask();
-              return !answer[0].contains("has not answered yet");
-            });
+        .until(() -> {
+          answer[0] = question.ask();
+          return !answer[0].contains("has not answered yet");
+        });
     assertEquals(isPermitted, !answer[0].contains("permission denied"), answer[0]);
   }
 

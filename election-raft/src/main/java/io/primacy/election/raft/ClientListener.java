@@ -450,16 +450,15 @@ final class ClientListener implements AutoCloseable {
       reserveMemory(path.length() + MEMORY_PER_CALL);
       CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, minVersion);
       trackCall(reading, path.length() + MEMORY_PER_CALL);
-      reading.thenAccept(
-          found ->
-              wire.send(
-                  Frame.encode(
-                      Frame.Kind.READING,
-                      out -> {
-                        out.writeLong(call);
-                        out.writeLong(found.counter());
-                        Frame.writeRecord(out, found.record());
-                      })));
+      reading.thenAccept(found ->
+          wire.send(
+              Frame.encode(
+                  Frame.Kind.READING,
+                  out -> {
+                    out.writeLong(call);
+                    out.writeLong(found.counter());
+                    Frame.writeRecord(out, found.record());
+                  })));
     }
 
     private void write(RequestId id, String path, long expected, byte[] value, boolean mayBeRenewal)
@@ -476,13 +475,12 @@ final class ClientListener implements AutoCloseable {
       CompletableFuture<WriteResult> write =
           voter.writeForClient(Command.write(id, path, expected, value).withAuthor(author));
       trackCall(write, path.length() + value.length + MEMORY_PER_CALL);
-      write.whenComplete(
-          (applied, error) -> {
-            if (applied != null && applied.changed()) {
-              audit.logChange(path, applied.version(), value, mayBeRenewal);
-            }
-            sendOutcome(id, applied, error);
-          });
+      write.whenComplete((applied, error) -> {
+        if (applied != null && applied.changed()) {
+          audit.logChange(path, applied.version(), value, mayBeRenewal);
+        }
+        sendOutcome(id, applied, error);
+      });
     }
 
     private void sendOutcome(
@@ -549,13 +547,12 @@ final class ClientListener implements AutoCloseable {
           eldest = calls.values().iterator().next();
         }
       }
-      call.whenComplete(
-          (value, error) -> {
-            synchronized (calls) {
-              calls.remove(number);
-            }
-            memory.release(reservedBytes);
-          });
+      call.whenComplete((value, error) -> {
+        synchronized (calls) {
+          calls.remove(number);
+        }
+        memory.release(reservedBytes);
+      });
       if (eldest != null) {
         eldest.cancel(/* mayInterruptIfRunning= */ false);
       }

@@ -94,9 +94,8 @@ final class ClusterFilter extends Protocol {
     boolean beganAtRandomTerm =
         local
             .committedId()
-            .filter(
-                clusterId ->
-                    clusterId.isInFirstLogEntry() && ClusterId.isInRandomRange(clusterId.term()))
+            .filter(clusterId ->
+                clusterId.isInFirstLogEntry() && ClusterId.isInRandomRange(clusterId.term()))
             .isPresent();
     if (!beganAtRandomTerm
         || voter.isEmpty()

@@ -70,21 +70,20 @@ final class Listing {
       int limit) {
     return pageReader
         .apply(pagePath(found.size()))
-        .thenCompose(
-            page -> {
-              if (page.isEmpty()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              List<String> paths =
-                  new String(page.get().value(), StandardCharsets.UTF_8).lines().toList();
-              found.addAll(paths);
-              if (!paths.isEmpty() && found.size() <= limit) {
-                return readRemaining(found, pageReader, limit);
-              }
-              // The cluster id is not a real record. It is removed only after the last page,
-              // because voters of all releases count it in their positions.
-              found.remove(ClusterId.PATH);
-              return CompletableFuture.completedFuture(Optional.of(Set.copyOf(found)));
-            });
+        .thenCompose(page -> {
+          if (page.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          List<String> paths =
+              new String(page.get().value(), StandardCharsets.UTF_8).lines().toList();
+          found.addAll(paths);
+          if (!paths.isEmpty() && found.size() <= limit) {
+            return readRemaining(found, pageReader, limit);
+          }
+          // The cluster id is not a real record. It is removed only after the last page,
+          // because voters of all releases count it in their positions.
+          found.remove(ClusterId.PATH);
+          return CompletableFuture.completedFuture(Optional.of(Set.copyOf(found)));
+        });
   }
 }

@@ -124,11 +124,10 @@ final class RaftSettings {
   static List<ClientEndpoint> clientEndpoints(Settings settings) {
     return settings
         .find(CONNECT)
-        .orElseGet(
-            () ->
-                settings.find(MEMBERS).orElse(List.of()).stream()
-                    .map(ClientEndpoint::forVoter)
-                    .toList());
+        .orElseGet(() ->
+            settings.find(MEMBERS).orElse(List.of()).stream()
+                .map(ClientEndpoint::forVoter)
+                .toList());
   }
 
   /**
@@ -147,10 +146,9 @@ final class RaftSettings {
   static Duration failureTimeout(Settings settings, Duration lease) {
     return settings
         .find(FAILURE_TIMEOUT)
-        .orElseGet(
-            () ->
-                VoterSettings.within(
-                    lease.dividedBy(4), Duration.ofMillis(500), Duration.ofSeconds(10)));
+        .orElseGet(() ->
+            VoterSettings.within(
+                lease.dividedBy(4), Duration.ofMillis(500), Duration.ofSeconds(10)));
   }
 
   private static List<String> split(String raw) {

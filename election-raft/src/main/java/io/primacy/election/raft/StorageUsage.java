@@ -38,12 +38,11 @@ final class StorageUsage {
     return record
         .map(found -> new String(found.value(), US_ASCII))
         .filter(text -> text.matches("\\d{1,9}") && Integer.parseInt(text) >= WARN_FROM_PERCENT)
-        .map(
-            percent ->
-                "The records use "
-                    + percent
-                    + " % of primacy.election.raft.storage-limit. At 100 %, nodes with a new name get no"
-                    + " session. Every node name that was ever used keeps a record, so reuse names,"
-                    + " and raise the limit on all voters.");
+        .map(percent ->
+            "The records use "
+                + percent
+                + " % of primacy.election.raft.storage-limit. At 100 %, nodes with a new name get no"
+                + " session. Every node name that was ever used keeps a record, so reuse names,"
+                + " and raise the limit on all voters.");
   }
 }

@@ -22,11 +22,10 @@ final class BlockedCallbackTest {
     try (StockVoters voters = new StockVoters("a")) {
       CountDownLatch begun = new CountDownLatch(1);
       RAFT raft = voters.raft(start(voters));
-      raft.addRoleListener(
-          role -> {
-            begun.countDown();
-            awaitQuietly(end);
-          });
+      raft.addRoleListener(role -> {
+        begun.countDown();
+        awaitQuietly(end);
+      });
       Thread change = new Thread(() -> raft.setLeaderAndTerm(null));
       change.start();
       assertTrue(begun.await(120, TimeUnit.SECONDS));

@@ -62,12 +62,11 @@ final class CutLinkTest {
     Set<List<?>> seen = new HashSet<>();
     await("no new view or term")
         .during(Duration.ofSeconds(15))
-        .until(
-            () ->
-                !seen.add(
-                    voters.ids().stream()
-                        .map(id -> view(id) + " " + voters.raft(id).currentTerm())
-                        .toList()));
+        .until(() ->
+            !seen.add(
+                voters.ids().stream()
+                    .map(id -> view(id) + " " + voters.raft(id).currentTerm())
+                    .toList()));
     assertThat(List.of("a", "b")).anyMatch(this::canWrite);
     heal();
   }

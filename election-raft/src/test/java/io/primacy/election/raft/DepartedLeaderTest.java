@@ -43,12 +43,11 @@ final class DepartedLeaderTest {
     voter.see(2, voter.self, c, d, silent);
 
     await("a request for votes")
-        .until(
-            () -> {
-              answerPreVote(voter.self, c, d);
-              voter.election.tick();
-              return !voter.sent(VoteRequest.class).isEmpty();
-            });
+        .until(() -> {
+          answerPreVote(voter.self, c, d);
+          voter.election.tick();
+          return !voter.sent(VoteRequest.class).isEmpty();
+        });
     assertThat(voter.sent(LeaderElected.class)).as("announcements of b").isEmpty();
   }
 
@@ -59,11 +58,10 @@ final class DepartedLeaderTest {
     int askedByLibrary = voter.sent(PreVoteRequest.class).size();
 
     await("two more requests")
-        .until(
-            () -> {
-              voter.election.tick();
-              return voter.sent(PreVoteRequest.class).size() >= askedByLibrary + 2;
-            });
+        .until(() -> {
+          voter.election.tick();
+          return voter.sent(PreVoteRequest.class).size() >= askedByLibrary + 2;
+        });
     assertThat(voter.sent(PreVoteRequest.class).stream().skip(askedByLibrary))
         .as("requests that would each block a thread of a stuck voter")
         .noneMatch(request -> request.isFlagSet(Message.Flag.OOB));

@@ -59,10 +59,9 @@ final class DuplicateVoterTest {
     voter.see(3, voter.self, b, LoneVoter.address("c"));
 
     await("a new round")
-        .until(
-            () -> {
-              voter.election.tick();
-              return voter.sent(VoteRequest.class).size() > rounds;
-            });
+        .until(() -> {
+          voter.election.tick();
+          return voter.sent(VoteRequest.class).size() > rounds;
+        });
   }
 }

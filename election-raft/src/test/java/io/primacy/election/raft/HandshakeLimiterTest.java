@@ -77,15 +77,14 @@ final class HandshakeLimiterTest {
 
   private void accept(HandshakeLimiter.Source source, CountDownLatch greeted) {
     Thread accepting =
-        new Thread(
-            () ->
-                limiter.acceptUntilClosed(
-                    listening,
-                    source,
-                    (socket, connection) -> {
-                      greeted.countDown();
-                      return () -> {};
-                    }));
+        new Thread(() ->
+            limiter.acceptUntilClosed(
+                listening,
+                source,
+                (socket, connection) -> {
+                  greeted.countDown();
+                  return () -> {};
+                }));
     accepting.setDaemon(true);
     accepting.start();
   }

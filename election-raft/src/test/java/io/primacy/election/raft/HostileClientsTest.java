@@ -304,16 +304,14 @@ final class HostileClientsTest {
 
   private static void write(ElectionBackend client, String name, String value) {
     await(name + " is written")
-        .until(
-            () -> {
-              try {
-                Optional<StoredRecord> found = TestVoters.read(client, name);
-                long version = found.map(StoredRecord::version).orElse(0L);
-                return TestVoters.write(client, name, version, value)
-                    instanceof WriteOutcome.Committed;
-              } catch (CompletionException e) {
-                return false;
-              }
-            });
+        .until(() -> {
+          try {
+            Optional<StoredRecord> found = TestVoters.read(client, name);
+            long version = found.map(StoredRecord::version).orElse(0L);
+            return TestVoters.write(client, name, version, value) instanceof WriteOutcome.Committed;
+          } catch (CompletionException e) {
+            return false;
+          }
+        });
   }
 }

@@ -252,9 +252,8 @@ final class SingleVoterTest {
 
   private static boolean aRunnerWaits() {
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(
-            thread ->
-                thread.getName().startsWith("runner") && thread.getState() == Thread.State.BLOCKED);
+        .anyMatch(thread ->
+            thread.getName().startsWith("runner") && thread.getState() == Thread.State.BLOCKED);
   }
 
   private static Message nothingOf(RAFT raft, Address self) {

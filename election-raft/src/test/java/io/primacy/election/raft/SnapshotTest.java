@@ -61,18 +61,16 @@ final class SnapshotTest {
 
   private static void requireAll(
       TestVoters voters, String from, Map<String, Long> versions, int value) {
-    versions.forEach(
-        (name, version) -> {
-          await(from + " shows " + name + " at " + version)
-              .until(
-                  () ->
-                      TestVoters.read(voters.voter(from), name)
-                          .map(StoredRecord::version)
-                          .orElse(0L)
-                          .equals(version));
-          assertArrayEquals(
-              TestVoters.bytes("value " + value),
-              TestVoters.read(voters.voter(from), name).orElseThrow().value());
-        });
+    versions.forEach((name, version) -> {
+      await(from + " shows " + name + " at " + version)
+          .until(() ->
+              TestVoters.read(voters.voter(from), name)
+                  .map(StoredRecord::version)
+                  .orElse(0L)
+                  .equals(version));
+      assertArrayEquals(
+          TestVoters.bytes("value " + value),
+          TestVoters.read(voters.voter(from), name).orElseThrow().value());
+    });
   }
 }

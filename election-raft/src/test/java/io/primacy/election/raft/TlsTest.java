@@ -473,11 +473,10 @@ final class TlsTest {
   private static void requireReason(String reason, Map<String, String> settings) {
     try (ElectionBackend client = TestVoters.open("client", settings, Duration.ofMillis(300))) {
       await(reason)
-          .until(
-              () ->
-                  assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
-                      .getMessage()
-                      .contains(reason));
+          .until(() ->
+              assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
+                  .getMessage()
+                  .contains(reason));
     }
   }
 

@@ -20,9 +20,8 @@ final class Callbacks {
     try {
       call.run();
     } catch (Exception | Error e) {
-      log.write(
-          () ->
-              LOG.log(Level.WARNING, "A listener, an extension or a logger threw an exception", e));
+      log.write(() ->
+          LOG.log(Level.WARNING, "A listener, an extension or a logger threw an exception", e));
     }
   }
 }

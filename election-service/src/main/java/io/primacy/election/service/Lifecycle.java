@@ -207,9 +207,8 @@ final class Lifecycle implements Contender, ElectionObserver {
   private void onComponentFailure(Activation dead, Throwable cause) {
     String error = FailureText.of(cause);
     if (dead.isCancelled()) {
-      log.write(
-          () ->
-              LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
+      log.write(() ->
+          LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
       return;
     }
     if (!board.fail(dead.token().value(), "a component died: " + error, cause)) {

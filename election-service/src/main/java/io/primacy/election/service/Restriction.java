@@ -15,13 +15,12 @@ final class Restriction {
   static Optional<String> describeDrain(ElectionView view, String node) {
     return view.directives()
         .of(Directive.Kind.DRAIN, node)
-        .map(
-            drain ->
-                "drained"
-                    + attribution(drain)
-                    + "; end the drain with 'primacy undrain "
-                    + node
-                    + " --reason maintenance-done'");
+        .map(drain ->
+            "drained"
+                + attribution(drain)
+                + "; end the drain with 'primacy undrain "
+                + node
+                + " --reason maintenance-done'");
   }
 
   /** Describes the node's drain, or else a pause that keeps the node from taking over. */

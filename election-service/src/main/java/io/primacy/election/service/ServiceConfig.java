@@ -186,10 +186,9 @@ public final class ServiceConfig {
   Optional<LifecycleSettings> lifecycle(Duration drainLimit) {
     return parsed
         .lifecycle()
-        .map(
-            limits ->
-                limits.stopLimit().equals(elections().timing().drainLimit())
-                    ? new LifecycleSettings(limits.startLimit(), drainLimit, limits.whenStuck())
-                    : limits);
+        .map(limits ->
+            limits.stopLimit().equals(elections().timing().drainLimit())
+                ? new LifecycleSettings(limits.startLimit(), drainLimit, limits.whenStuck())
+                : limits);
   }
 }

@@ -34,9 +34,8 @@ final class ShardHealth {
   }
 
   private void publish() {
-    node.ifPresent(
-        administration ->
-            administration.adjustShardGroups(
-                CandidacyController.healthAttributeAdjustment(failures, warning)));
+    node.ifPresent(administration ->
+        administration.adjustShardGroups(
+            CandidacyController.healthAttributeAdjustment(failures, warning)));
   }
 }

@@ -53,11 +53,10 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
   public Optional<String> lastLeader() {
     return view.leader()
         .map(Holder::node)
-        .or(
-            () ->
-                view.transitions().stream()
-                    .reduce((earlier, later) -> later)
-                    .flatMap(last -> last.node().or(last::from)));
+        .or(() ->
+            view.transitions().stream()
+                .reduce((earlier, later) -> later)
+                .flatMap(last -> last.node().or(last::from)));
   }
 
   /**

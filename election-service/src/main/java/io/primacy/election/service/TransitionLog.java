@@ -65,13 +65,12 @@ final class TransitionLog {
     StringBuilder quoted = new StringBuilder("\"");
     text.chars()
         .map(c -> Character.isISOControl(c) ? ' ' : c)
-        .forEach(
-            c -> {
-              if (c == '"' || c == '\\') {
-                quoted.append('\\');
-              }
-              quoted.append((char) c);
-            });
+        .forEach(c -> {
+          if (c == '"' || c == '\\') {
+            quoted.append('\\');
+          }
+          quoted.append((char) c);
+        });
     return quoted.append('"').toString();
   }
 }

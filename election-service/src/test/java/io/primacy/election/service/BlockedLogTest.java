@@ -62,10 +62,9 @@ class BlockedLogTest {
 
   @Test
   void allComponentsStopWhenTheSessionIsClosed() {
-    clerk.stops(
-        ending -> {
-          throw new IOException("thrown by a test");
-        });
+    clerk.stops(ending -> {
+      throw new IOException("thrown by a test");
+    });
     startAndBlock();
     try (Elections operator = store.elections("operator")) {
       operator.operations().fence("n1", new Actor("test", "test"));
@@ -84,12 +83,11 @@ class BlockedLogTest {
 
   @Test
   void aFailedStartStopsTheEarlierComponents() {
-    clerk.starts(
-        begun -> {
-          await().until(() -> log.contains("n1 leads ledger"));
-          log.block();
-          throw new IOException("thrown by a test");
-        });
+    clerk.starts(begun -> {
+      await().until(() -> log.contains("n1 leads ledger"));
+      log.block();
+      throw new IOException("thrown by a test");
+    });
     service.start();
 
     awaitStop(EndReason.CONTENDER_FAILED);

@@ -287,10 +287,10 @@ final class ConfiguredServiceTest {
     parse(
         NODE
             + """
-        primacy.health.checks.a.type = script
-        primacy.health.checks.a.command = false
-        primacy.health.checks.a.command[0] = true
-        """);
+            primacy.health.checks.a.type = script
+            primacy.health.checks.a.command = false
+            primacy.health.checks.a.command[0] = true
+            """);
 
     assertThat(log.messages()).singleElement().asString().contains("a.command is set both");
   }

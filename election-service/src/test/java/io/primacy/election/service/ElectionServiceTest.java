@@ -69,11 +69,10 @@ class ElectionServiceTest {
   void closingWaitsForTheComponentsEvenAfterAnInterrupt() {
     FakeComponent journal =
         new FakeComponent("journal", new CopyOnWriteArrayList<>())
-            .stops(
-                activation -> {
-                  Thread.sleep(200);
-                  log.add("stopped");
-                });
+            .stops(activation -> {
+              Thread.sleep(200);
+              log.add("stopped");
+            });
     ElectionService service =
         ElectionService.builder(elections)
             .candidate("ledger", Candidacy.plain())

@@ -97,12 +97,11 @@ class EndedRunTest {
     campaign(last);
     awaitSession(last);
 
-    withoutMajority(
-        () -> {
-          expireLease(last);
-          await().during(Duration.ofMillis(500)).until(() -> !Files.exists(file()));
-          last.close();
-        });
+    withoutMajority(() -> {
+      expireLease(last);
+      await().during(Duration.ofMillis(500)).until(() -> !Files.exists(file()));
+      last.close();
+    });
 
     assertThat(file()).exists();
     leader();
@@ -112,13 +111,12 @@ class EndedRunTest {
   void aStartWithoutAMajorityKeepsTheNote() {
     Elections last = leader();
 
-    withoutMajority(
-        () -> {
-          last.close();
-          try (Elections alone = open(config())) {
-            campaign(alone);
-          }
-        });
+    withoutMajority(() -> {
+      last.close();
+      try (Elections alone = open(config())) {
+        campaign(alone);
+      }
+    });
 
     assertThat(file()).hasContent("n1 " + last.runId());
   }
@@ -166,11 +164,10 @@ class EndedRunTest {
       lock.close(); // Must not count for the pin.
     }
 
-    withoutMajority(
-        () -> {
-          expireLease(last);
-          last.close();
-        });
+    withoutMajority(() -> {
+      expireLease(last);
+      last.close();
+    });
 
     assertNoNote();
   }

@@ -23,13 +23,11 @@ class ExtensionsTest {
     Extensions extensions = new Extensions(List.of(extension), new LogWriter());
     Thread closing = new Thread(extensions::close);
 
-    extensions.report(
-        each -> {
-          closing.start();
-          await("close() waits or returns")
-              .until(() -> closing.getState() != Thread.State.RUNNABLE);
-          log.add("in flight");
-        });
+    extensions.report(each -> {
+      closing.start();
+      await("close() waits or returns").until(() -> closing.getState() != Thread.State.RUNNABLE);
+      log.add("in flight");
+    });
     closing.join();
     extensions.report(each -> log.add("late"));
 

@@ -28,15 +28,14 @@ class FailureLogTest {
     AtomicInteger starts = new AtomicInteger();
     FakeComponent clerk =
         new FakeComponent("clerk", new CopyOnWriteArrayList<>())
-            .starts(
-                activation -> {
-                  if (starts.incrementAndGet() == 1) {
-                    if (isThrownByStart) {
-                      throw cause;
-                    }
-                    activation.fail(cause);
-                  }
-                });
+            .starts(activation -> {
+              if (starts.incrementAndGet() == 1) {
+                if (isThrownByStart) {
+                  throw cause;
+                }
+                activation.fail(cause);
+              }
+            });
     try (LogCapture lines = LogCapture.of(Level.parse(transitions), TransitionLog.NAME);
         LogCapture others = LogCapture.of(Level.INFO, "io.primacy");
         SimulatedStore store = SimulatedStore.in(Environment.system())) {

@@ -77,12 +77,11 @@ class LifecycleElectionTest {
   @Test
   void afterAFailedStartAnotherNodeLeadsAndTheFirstBacksOff() {
     AtomicBoolean broken = new AtomicBoolean(true);
-    journal.starts(
-        activation -> {
-          if (broken.get()) {
-            throw new IOException("disk full");
-          }
-        });
+    journal.starts(activation -> {
+      if (broken.get()) {
+        throw new IOException("disk full");
+      }
+    });
     bothStand();
 
     assertTrue(time.runUntil(() -> is(second, LifecycleState.Phase.ACTIVE), SOON));

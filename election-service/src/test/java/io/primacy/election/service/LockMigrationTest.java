@@ -122,13 +122,12 @@ class LockMigrationTest {
   void anOldLockThatFailsIsNotHeld() {
     boolean[] broken = {false};
     LockMigration migration =
-        start(
-            () -> {
-              if (broken[0]) {
-                throw new NoClassDefFoundError("thrown by a test");
-              }
-              return true;
-            });
+        start(() -> {
+          if (broken[0]) {
+            throw new NoClassDefFoundError("thrown by a test");
+          }
+          return true;
+        });
     assertTrue(time.runUntil(migration::isHeld, SOON));
     broken[0] = true;
     time.advance(SOON);
@@ -159,14 +158,13 @@ class LockMigrationTest {
   void theLeaseCanExpireWhileTheOldLockAnswers() {
     boolean[] slow = {false};
     LockMigration migration =
-        start(
-            () -> {
-              if (slow[0]) {
-                slow[0] = false;
-                time.advance(SimulatedStore.LEASE);
-              }
-              return true;
-            });
+        start(() -> {
+          if (slow[0]) {
+            slow[0] = false;
+            time.advance(SimulatedStore.LEASE);
+          }
+          return true;
+        });
     assertTrue(time.runUntil(migration::isHeld, SOON));
     store.disconnect("n1");
     slow[0] = true;

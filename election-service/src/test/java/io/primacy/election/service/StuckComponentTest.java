@@ -57,11 +57,10 @@ class StuckComponentTest {
   void aStartThatHangsDoesNotHangTheEndOfTheLeadership() throws Exception {
     play.with(Rehearsal.LONG, Rehearsal.SHORT, WhenStuck.REPORT);
     CountDownLatch reached = new CountDownLatch(1);
-    play.journal.starts(
-        activation -> {
-          reached.countDown();
-          FakeComponent.deafUntil(play.release).run(activation);
-        });
+    play.journal.starts(activation -> {
+      reached.countDown();
+      FakeComponent.deafUntil(play.release).run(activation);
+    });
     Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
     CompletableFuture<Void> granted = Rehearsal.inBackground(() -> lifecycle.granted(leadership));
     reached.await();
@@ -99,11 +98,10 @@ class StuckComponentTest {
     Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
     CompletableFuture<Boolean> stuckWhileStopping = new CompletableFuture<>();
     play.journal.starts(FakeComponent.deafUntil(play.release));
-    play.journal.stops(
-        activation -> {
-          stuckWhileStopping.complete(Rehearsal.reporting(lifecycle).hasStuckWork());
-          throw new AssertionError("thrown by the test");
-        });
+    play.journal.stops(activation -> {
+      stuckWhileStopping.complete(Rehearsal.reporting(lifecycle).hasStuckWork());
+      throw new AssertionError("thrown by the test");
+    });
 
     Exception thrown = assertThrows(Exception.class, () -> lifecycle.granted(leadership));
     lifecycle.revoked(leadership, EndReason.HANDED_OVER);
@@ -120,12 +118,11 @@ class StuckComponentTest {
   @Test
   void anAbandonedStartThatThrowsIsNotStopped() throws Exception {
     play.with(Rehearsal.LONG, Duration.ZERO, WhenStuck.REPORT);
-    play.journal.starts(
-        activation -> {
-          leadership.end(EndReason.FENCED);
-          FakeComponent.deafUntil(play.release).run(activation);
-          throw new IOException("port in use");
-        });
+    play.journal.starts(activation -> {
+      leadership.end(EndReason.FENCED);
+      FakeComponent.deafUntil(play.release).run(activation);
+      throw new IOException("port in use");
+    });
     Lifecycle lifecycle = play.lifecycle(play.journal);
     lifecycle.granted(leadership);
     lifecycle.revoked(leadership, EndReason.FENCED);
@@ -314,11 +311,10 @@ class StuckComponentTest {
     Thread caller = Thread.currentThread();
     try (Rehearsal patient = new Rehearsal(Duration.ofMinutes(10), Rehearsal.LONG)) {
       patient.with(Rehearsal.LONG, Rehearsal.LONG, WhenStuck.HALT);
-      patient.journal.stops(
-          activation -> {
-            await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
-            patient.log.add("stopped");
-          });
+      patient.journal.stops(activation -> {
+        await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+        patient.log.add("stopped");
+      });
       Lifecycle lifecycle = patient.lifecycle(patient.journal);
       lifecycle.granted(leadership);
       if (!reason.isOrderly()) {
@@ -337,11 +333,10 @@ class StuckComponentTest {
   @Test
   void theHaltPolicyEndsTheProcessIfTheLeaseEndsDuringAStop() throws Exception {
     play.with(Rehearsal.LONG, Duration.ofSeconds(2), WhenStuck.HALT);
-    play.listener.stops(
-        activation -> {
-          leadership.runOut();
-          FakeComponent.deafUntil(play.release).run(activation);
-        });
+    play.listener.stops(activation -> {
+      leadership.runOut();
+      FakeComponent.deafUntil(play.release).run(activation);
+    });
     Lifecycle lifecycle = play.lifecycle(play.listener);
     lifecycle.granted(leadership);
 
@@ -382,10 +377,9 @@ class StuckComponentTest {
 
   @Test
   void aComponentThatThrowsWhenItStopsCountsAsStopped() throws Exception {
-    play.listener.stops(
-        activation -> {
-          throw new IllegalStateException("thrown by the test");
-        });
+    play.listener.stops(activation -> {
+      throw new IllegalStateException("thrown by the test");
+    });
     Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
     lifecycle.granted(leadership);
 

@@ -47,11 +47,10 @@ class StuckNodeTest {
     List<String> log = new CopyOnWriteArrayList<>();
     FakeComponent hangs =
         new FakeComponent("journal", log)
-            .starts(
-                activation -> {
-                  starts.countDown();
-                  FakeComponent.deafUntil(release).run(activation);
-                });
+            .starts(activation -> {
+              starts.countDown();
+              FakeComponent.deafUntil(release).run(activation);
+            });
     try {
       Duration stopLimit = Duration.ofMillis(300);
       LifecycleSettings settings = new LifecycleSettings(PATIENCE, stopLimit, WhenStuck.REPORT);
@@ -170,11 +169,10 @@ class StuckNodeTest {
       Logger.getLogger("").getHandlers()[0].setFilter(StuckNode::delayErrors);
       FakeComponent journal =
           new FakeComponent("journal", new CopyOnWriteArrayList<>())
-              .stops(
-                  activation -> {
-                    System.out.println("stops late");
-                    FakeComponent.deafUntil(new CountDownLatch(1)).run(activation);
-                  });
+              .stops(activation -> {
+                System.out.println("stops late");
+                FakeComponent.deafUntil(new CountDownLatch(1)).run(activation);
+              });
       LifecycleSettings settings =
           new LifecycleSettings(PATIENCE, Duration.ofMillis(300), WhenStuck.HALT);
       Lifecycle lifecycle = Lifecycle.of(elections, "ledger", List.of(journal), () -> settings);

@@ -30,10 +30,9 @@ class ThrowingStopTest {
   void theWarningAboutAComponentSaysThatItsWorkMayStillRun() {
     Component engine =
         new FakeComponent("engine", new CopyOnWriteArrayList<>())
-            .stops(
-                activation -> {
-                  throw new IllegalStateException("still starting");
-                });
+            .stops(activation -> {
+              throw new IllegalStateException("still starting");
+            });
     try (ElectionService service =
         ElectionService.builder(node)
             .candidate("ledger", Candidacy.plain())

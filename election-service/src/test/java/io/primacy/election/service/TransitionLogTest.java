@@ -38,10 +38,9 @@ class TransitionLogTest {
     lifecycle.granted(first);
     lifecycle.revoked(first, EndReason.HANDED_OVER);
     first.end(EndReason.HANDED_OVER);
-    journal.starts(
-        activation -> {
-          throw new IllegalStateException("a \"quote\"\nand a line");
-        });
+    journal.starts(activation -> {
+      throw new IllegalStateException("a \"quote\"\nand a line");
+    });
     assertThrows(StartFailedException.class, () -> lifecycle.granted(new FakeLeadership(9)));
 
     Internals.log(elections).flush();

@@ -137,12 +137,11 @@ class TroubleTest {
 
   @Test
   void aDeathDuringTheStartCountsOnce() {
-    clerk.starts(
-        activation -> {
-          clerk.starts(next -> {});
-          activation.fail(new IOException("early"));
-          throw new IOException("and thrown");
-        });
+    clerk.starts(activation -> {
+      clerk.starts(next -> {});
+      activation.fail(new IOException("early"));
+      throw new IOException("and thrown");
+    });
 
     assertThat(worksAfter(() -> activations.get(0).fail(new IOException("first")))).isTrue();
 

@@ -51,9 +51,8 @@ final class ClientCertificate {
   /** Returns a warning if the certificate expires soon. */
   Optional<String> expiryWarning() {
     return expiry()
-        .flatMap(
-            expiresAt ->
-                TlsFiles.expiryWarning(file.orElseThrow().toPath(), expiresAt, Instant.now()));
+        .flatMap(expiresAt ->
+            TlsFiles.expiryWarning(file.orElseThrow().toPath(), expiresAt, Instant.now()));
   }
 
   /** Reads the expiry from a Java key store or, if the file is not one, from a PEM file. */

@@ -53,12 +53,11 @@ final class ClientVersion {
               "io.netty:netty-handler",
               "4.1 and netty-transport-native-epoll",
               ClientVersion.class)
-          .require(
-              () ->
-                  List.of(
-                      SslHandler.class,
-                      DefaultAddressResolverGroup.class,
-                      NettyUtils.nioOrEpollSocketChannel()));
+          .require(() ->
+              List.of(
+                  SslHandler.class,
+                  DefaultAddressResolverGroup.class,
+                  NettyUtils.nioOrEpollSocketChannel()));
     }
   }
 

@@ -89,11 +89,8 @@ final class NamespaceAccess {
         call,
         session -> {
           check(session.zooKeeper(), localSessionPath, call, /* identityAdded= */ false)
-              .thenCompose(
-                  findings ->
-                      findings.isEmpty()
-                          ? checkRoot(session.zooKeeper())
-                          : completedFuture(findings))
+              .thenCompose(findings ->
+                  findings.isEmpty() ? checkRoot(session.zooKeeper()) : completedFuture(findings))
               .handle((findings, failure) -> complete(call, findings, failure));
         });
   }
@@ -136,35 +133,32 @@ final class NamespaceAccess {
     }
     List<ZnodeAcl> found = new ArrayList<>(); // Parents first.
     return collect(zooKeeper, List.of(namespacePath), found)
-        .thenCompose(
-            collected -> {
-              Optional<ZnodeAcl> localSession =
-                  found.stream().filter(znode -> znode.path.equals(localSessionPath)).findFirst();
-              if (!restrictsExisting || localSession.isEmpty()) {
-                return completedFuture(openZnodeWarnings(found, List.of()));
-              }
-              if (localSession.get().isOpen() && !identityAdded) {
-                return setAcl(zooKeeper, localSession.get(), Arrays.asList(ANYONE, THIS_NODE))
-                    .thenCompose(added -> check(zooKeeper, localSessionPath, call, added));
-              }
-              Set<Id> writers = localSession.get().writers();
-              List<String> lockedOutNodes =
-                  nodesLosingAccess(found, Layout.parent(localSessionPath), writers);
-              List<ZnodeAcl> toRestrict =
-                  found.stream()
-                      .filter(znode -> !restrictedAcl(znode, writers).equals(znode.acl))
-                      .toList();
-              boolean open = found.stream().anyMatch(ZnodeAcl::isOpen);
-              // The check ends if nothing is left to restrict, or if a node would be locked out.
-              return toRestrict.isEmpty() || (open && !lockedOutNodes.isEmpty())
-                  ? completedFuture(openZnodeWarnings(found, lockedOutNodes))
-                  : forEachInBatches(
-                          toRestrict,
-                          znode -> setAcl(zooKeeper, znode, restrictedAcl(znode, writers)))
-                      .thenCompose(
-                          changed ->
-                              check(zooKeeper, localSessionPath, call, /* identityAdded= */ true));
-            });
+        .thenCompose(collected -> {
+          Optional<ZnodeAcl> localSession =
+              found.stream().filter(znode -> znode.path.equals(localSessionPath)).findFirst();
+          if (!restrictsExisting || localSession.isEmpty()) {
+            return completedFuture(openZnodeWarnings(found, List.of()));
+          }
+          if (localSession.get().isOpen() && !identityAdded) {
+            return setAcl(zooKeeper, localSession.get(), Arrays.asList(ANYONE, THIS_NODE))
+                .thenCompose(added -> check(zooKeeper, localSessionPath, call, added));
+          }
+          Set<Id> writers = localSession.get().writers();
+          List<String> lockedOutNodes =
+              nodesLosingAccess(found, Layout.parent(localSessionPath), writers);
+          List<ZnodeAcl> toRestrict =
+              found.stream()
+                  .filter(znode -> !restrictedAcl(znode, writers).equals(znode.acl))
+                  .toList();
+          boolean open = found.stream().anyMatch(ZnodeAcl::isOpen);
+          // The check ends if nothing is left to restrict, or if a node would be locked out.
+          return toRestrict.isEmpty() || (open && !lockedOutNodes.isEmpty())
+              ? completedFuture(openZnodeWarnings(found, lockedOutNodes))
+              : forEachInBatches(
+                      toRestrict, znode -> setAcl(zooKeeper, znode, restrictedAcl(znode, writers)))
+                  .thenCompose(changed ->
+                      check(zooKeeper, localSessionPath, call, /* identityAdded= */ true));
+        });
   }
 
   /*
@@ -178,18 +172,17 @@ final class NamespaceAccess {
     }
     return getAcl(zooKeeper, root)
         .exceptionally(refused -> Optional.empty())
-        .thenApply(
-            found ->
-                found.filter(ZnodeAcl::isOpen).isEmpty()
-                    ? List.of()
-                    : List.of(
-                        "Any ZooKeeper client can change "
-                            + root
-                            + " (its ACL contains world:anyone), and so take the name of a new"
-                            + " namespace. Run 'addauth' with the credentials of the nodes in"
-                            + " zkCli.sh, then 'setAcl "
-                            + root
-                            + " auth::cdrwa'."));
+        .thenApply(found ->
+            found.filter(ZnodeAcl::isOpen).isEmpty()
+                ? List.of()
+                : List.of(
+                    "Any ZooKeeper client can change "
+                        + root
+                        + " (its ACL contains world:anyone), and so take the name of a new"
+                        + " namespace. Run 'addauth' with the credentials of the nodes in"
+                        + " zkCli.sh, then 'setAcl "
+                        + root
+                        + " auth::cdrwa'."));
   }
 
   /**
@@ -235,12 +228,11 @@ final class NamespaceAccess {
     return found.stream()
         .filter(ZnodeAcl::isOpen)
         .limit(1)
-        .map(
-            znode ->
-                "Any ZooKeeper client can change "
-                    + znode.path
-                    + " (its ACL contains world:anyone), and so appoint any leader. "
-                    + advice)
+        .map(znode ->
+            "Any ZooKeeper client can change "
+                + znode.path
+                + " (its ACL contains world:anyone), and so appoint any leader. "
+                + advice)
         .toList();
   }
 
@@ -273,23 +265,19 @@ final class NamespaceAccess {
             paths,
             path ->
                 getAcl(zooKeeper, path)
-                    .thenCompose(
-                        znode -> {
-                          znode.ifPresent(found::add);
-                          int children =
-                              znode.map(existing -> existing.stat.getNumChildren()).orElse(0);
-                          checkZnodeCount(found.size() + children);
-                          return children == 0
-                              ? completedFuture(List.<String>of())
-                              : children(zooKeeper, path);
-                        })
+                    .thenCompose(znode -> {
+                      znode.ifPresent(found::add);
+                      int children =
+                          znode.map(existing -> existing.stat.getNumChildren()).orElse(0);
+                      checkZnodeCount(found.size() + children);
+                      return children == 0
+                          ? completedFuture(List.<String>of())
+                          : children(zooKeeper, path);
+                    })
                     .thenAccept(
                         names -> names.forEach(name -> childPaths.add(Layout.child(path, name)))))
-        .thenCompose(
-            collected ->
-                childPaths.isEmpty()
-                    ? completedFuture(null)
-                    : collect(zooKeeper, childPaths, found));
+        .thenCompose(collected ->
+            childPaths.isEmpty() ? completedFuture(null) : collect(zooKeeper, childPaths, found));
   }
 
   private void checkZnodeCount(int znodes) {
@@ -311,10 +299,9 @@ final class NamespaceAccess {
     for (int i = 0; i < items.size(); i += MAX_IN_FLIGHT) {
       List<T> batch = items.subList(i, Math.min(i + MAX_IN_FLIGHT, items.size()));
       completion =
-          completion.thenCompose(
-              before ->
-                  CompletableFuture.allOf(
-                      batch.stream().map(request).toArray(CompletableFuture<?>[]::new)));
+          completion.thenCompose(before ->
+              CompletableFuture.allOf(
+                  batch.stream().map(request).toArray(CompletableFuture<?>[]::new)));
     }
     return completion;
   }

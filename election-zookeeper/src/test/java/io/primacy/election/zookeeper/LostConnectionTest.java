@@ -142,10 +142,9 @@ final class LostConnectionTest {
       try (var backend = Nodes.open(old.toString(), "empty", TIMEOUT)) {
         backend.watch(key("ledger"), version -> {});
         await()
-            .untilAsserted(
-                () ->
-                    assertThatThrownBy(() -> read(backend, "ledger"))
-                        .hasMessageContaining("3.6 or later"));
+            .untilAsserted(() ->
+                assertThatThrownBy(() -> read(backend, "ledger"))
+                    .hasMessageContaining("3.6 or later"));
       }
     }
   }

@@ -27,13 +27,12 @@ final class MovableAddress implements AutoCloseable {
   private volatile boolean losesRefusals;
 
   MovableAddress() throws IOException {
-    inBackground(
-        () -> {
-          while (!listener.isClosed()) {
-            Socket client = listener.accept();
-            inBackground(() -> serve(client));
-          }
-        });
+    inBackground(() -> {
+      while (!listener.isClosed()) {
+        Socket client = listener.accept();
+        inBackground(() -> serve(client));
+      }
+    });
   }
 
   /** Also ends all connections. */
@@ -128,14 +127,13 @@ final class MovableAddress implements AutoCloseable {
   }
 
   private static void inBackground(Transfer transfer) {
-    OwnThread.start(
-        () -> {
-          try {
-            transfer.run();
-          } catch (IOException e) {
-            // That is how each connection, and the listener, ends.
-          }
-        });
+    OwnThread.start(() -> {
+      try {
+        transfer.run();
+      } catch (IOException e) {
+        // That is how each connection, and the listener, ends.
+      }
+    });
   }
 
   private interface Transfer {

@@ -58,21 +58,19 @@ final class NodeProcess {
                 .build());
     elections
         .failed()
-        .thenAccept(
-            why -> {
-              say("failed");
-              while (memory != null) {
-                LockSupport.parkNanos(PAUSE_NANOS);
-              }
-              elections.close();
-              open(connect);
-            })
-        .exceptionally(
-            thrown -> {
-              say("not opened again: " + thrown);
-              thrown.printStackTrace();
-              return null;
-            });
+        .thenAccept(why -> {
+          say("failed");
+          while (memory != null) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+          }
+          elections.close();
+          open(connect);
+        })
+        .exceptionally(thrown -> {
+          say("not opened again: " + thrown);
+          thrown.printStackTrace();
+          return null;
+        });
     elections.election("ledger").campaign(Candidacy.plain(), new Printing());
   }
 

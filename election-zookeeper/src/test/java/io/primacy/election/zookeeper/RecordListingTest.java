@@ -29,13 +29,9 @@ final class RecordListingTest {
             .zooKeeper()
             .multi(
                 IntStream.range(from, from + 500)
-                    .mapToObj(
-                        i ->
-                            Op.create(
-                                prefix + i,
-                                new byte[0],
-                                Ids.OPEN_ACL_UNSAFE,
-                                CreateMode.PERSISTENT))
+                    .mapToObj(i ->
+                        Op.create(
+                            prefix + i, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                     .toList());
       }
 

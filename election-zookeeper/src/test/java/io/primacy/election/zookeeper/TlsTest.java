@@ -95,11 +95,9 @@ final class TlsTest {
   void aClientWithAnUntrustedKeyGetsNoAnswer() throws Exception {
     try (var backend = open(stranger, Nodes.SHORT_TIMEOUT, "connection-timeout", "10ms")) {
       await("the reason")
-          .until(
-              () ->
-                  why(backend).contains("refuse the certificate of this process")
-                      || why(backend)
-                          .contains(secure + " refuses the certificate of this process"));
+          .until(() ->
+              why(backend).contains("refuse the certificate of this process")
+                  || why(backend).contains(secure + " refuses the certificate of this process"));
     }
   }
 
@@ -114,10 +112,9 @@ final class TlsTest {
       var backend = open(trusted, Nodes.CALL_TIMEOUT, settings);
       try (backend) {
         await()
-            .until(
-                () ->
-                    log.contains(
-                        "A TLS handshake with " + slow.connect() + " takes more than the 1000 ms"));
+            .until(() ->
+                log.contains(
+                    "A TLS handshake with " + slow.connect() + " takes more than the 1000 ms"));
       }
     }
   }
@@ -162,14 +159,13 @@ final class TlsTest {
     try (ServerSocket listener =
         tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread accepting =
-          new Thread(
-              () -> {
-                try (Socket client = listener.accept()) {
-                  ((SSLSocket) client).startHandshake();
-                } catch (IOException e) {
-                  // The client refuses the certificate.
-                }
-              });
+          new Thread(() -> {
+            try (Socket client = listener.accept()) {
+              ((SSLSocket) client).startHandshake();
+            } catch (IOException e) {
+              // The client refuses the certificate.
+            }
+          });
       accepting.start();
       String address = "127.0.0.1:" + listener.getLocalPort();
       BackendContext context =

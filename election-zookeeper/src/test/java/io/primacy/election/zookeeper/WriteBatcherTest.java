@@ -30,13 +30,12 @@ final class WriteBatcherTest {
   private final List<String> outcomes = new ArrayList<>();
   private boolean failing; // To send.
   private final WriteBatcher commits =
-      new WriteBatcher(
-          (operations, answered) -> {
-            if (failing) {
-              throw new OutOfMemoryError("thrown by a test");
-            }
-            sent.add(new Sent(names(operations), answered));
-          });
+      new WriteBatcher((operations, answered) -> {
+        if (failing) {
+          throw new OutOfMemoryError("thrown by a test");
+        }
+        sent.add(new Sent(names(operations), answered));
+      });
 
   @Test
   void aSingleWriteIsSentAtOnce() {

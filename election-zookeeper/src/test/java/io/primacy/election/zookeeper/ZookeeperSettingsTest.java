@@ -53,7 +53,8 @@ final class ZookeeperSettingsTest {
         election.zookeeper.connect = '': write host:port,host:port, followed by /path \
         for a chroot.
         election.zookeeper.root = 'primacy': write an absolute path without a trailing slash, for \
-        example /primacy."""
+        example /primacy.\
+        """
             .strip(),
         failure.getMessage());
   }

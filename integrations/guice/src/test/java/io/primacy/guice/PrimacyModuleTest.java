@@ -191,12 +191,11 @@ final class PrimacyModuleTest {
   void aFailingHealthCheckEndsOnlyTheLeadershipThatDependsOnIt() throws Exception {
     AtomicBoolean healthy = new AtomicBoolean(true);
     Injector injector =
-        create(
-            binder -> {
-              binder.bind(AtomicBoolean.class).toInstance(healthy);
-              newBinder(binder).setContender("reports").to(Reports.class);
-              newBinder(binder).addHealthCheck("printer", QUICK, "reports").to(Printer.class);
-            });
+        create(binder -> {
+          binder.bind(AtomicBoolean.class).toInstance(healthy);
+          newBinder(binder).setContender("reports").to(Reports.class);
+          newBinder(binder).addHealthCheck("printer", QUICK, "reports").to(Printer.class);
+        });
     start(injector);
     Leadership ledger = election(injector, "ledger").awaitLeadership(PATIENCE);
     await().until(() -> events.contains("granted"));
@@ -362,11 +361,10 @@ final class PrimacyModuleTest {
     await().until(() -> events.contains("stopping"));
 
     Thread second =
-        new Thread(
-            () -> {
-              injector.getInstance(PrimacyService.class).close();
-              events.add("returned");
-            });
+        new Thread(() -> {
+          injector.getInstance(PrimacyService.class).close();
+          events.add("returned");
+        });
     second.start();
     await("close() waits or returns").until(() -> second.getState() != Thread.State.RUNNABLE);
     release.complete(true);
@@ -380,11 +378,10 @@ final class PrimacyModuleTest {
     AtomicReference<Elections> opened = new AtomicReference<>();
     Injector injector =
         create(
-            extension(
-                node -> {
-                  opened.set(node.elections());
-                  throw new IllegalStateException("port in use");
-                }));
+            extension(node -> {
+              opened.set(node.elections());
+              throw new IllegalStateException("port in use");
+            }));
 
     assertThatThrownBy(() -> start(injector)).hasMessage("port in use");
     assertThat(opened.get().pulse()).failsWithin(PATIENCE);

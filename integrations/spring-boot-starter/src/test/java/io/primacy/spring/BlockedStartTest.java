@@ -153,11 +153,10 @@ final class BlockedStartTest {
     return Caller.on(
         thread,
         () ->
-            transaction.executeWithoutResult(
-                status -> {
-                  sql.update("delete from outbox");
-                  call.run();
-                }));
+            transaction.executeWithoutResult(status -> {
+              sql.update("delete from outbox");
+              call.run();
+            }));
   }
 
   private void requireRollback(CompletableFuture<Void> caller) {

@@ -38,11 +38,10 @@ class ExcludedDependencyTest {
       String excluded, Map<String, String> applications) throws Exception {
     ClassLoader ofTest = Thread.currentThread().getContextClassLoader();
     Map<String, Object> expected = new HashMap<>(applications);
-    expected.replaceAll(
-        (application, result) ->
-            ((String) result)
-                .replaceFirst(
-                    "(.+), (.+)", "Add $1 to the dependencies of the application: $2 needs it."));
+    expected.replaceAll((application, result) ->
+        ((String) result)
+            .replaceFirst(
+                "(.+), (.+)", "Add $1 to the dependencies of the application: $2 needs it."));
     Map<String, Object> found = new HashMap<>();
     // It loads Spring and Primacy again, so that they do not find the dependency.
     try (URLClassLoader loader =
@@ -134,17 +133,16 @@ class ExcludedDependencyTest {
           .withPropertyValues(
               "spring.application.name=payments",
               words.length == 2 ? "a=b" : "primacy.election." + words[2])
-          .run(
-              context -> {
-                Throwable refused = context.getStartupFailure();
-                while (refused != null && refused.getCause() != null) {
-                  refused = refused.getCause();
-                }
-                result[0] =
-                    refused == null
-                        ? context.getBean(Elections.class).config().provider().name()
-                        : refused.getMessage();
-              });
+          .run(context -> {
+            Throwable refused = context.getStartupFailure();
+            while (refused != null && refused.getCause() != null) {
+              refused = refused.getCause();
+            }
+            result[0] =
+                refused == null
+                    ? context.getBean(Elections.class).config().provider().name()
+                    : refused.getMessage();
+          });
       return result[0];
     }
   }

@@ -236,12 +236,11 @@ final class FencedPoolsTest {
       JdbcTemplate jdbc = new JdbcTemplate(instance.bean(DataSource.class));
       Executable transfer =
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    jdbc.update("insert into entry values (-1)");
-                    scope.refresh();
-                    jdbc.update("insert into entry values (1)");
-                  });
+              transactions.executeWithoutResult(status -> {
+                jdbc.update("insert into entry values (-1)");
+                scope.refresh();
+                jdbc.update("insert into entry values (1)");
+              });
 
       assertThatThrownBy(() -> leader.work(transfer))
           .isInstanceOfAny(DataAccessException.class, TransactionException.class);

@@ -33,16 +33,15 @@ public record Instance(ConfigurableApplicationContext context, String name)
         new SpringApplicationBuilder(application)
             .web(WebApplicationType.NONE)
             .properties(settings.toArray(String[]::new))
-            .initializers(
-                (GenericApplicationContext empty) -> {
-                  // Closed by the test.
-                  empty.registerBean(
-                      "store",
-                      ElectionProvider.class,
-                      () -> store,
-                      bean -> bean.setDestroyMethodName(""));
-                  empty.registerBean("machine", Environment.class, () -> store.machine(name));
-                })
+            .initializers((GenericApplicationContext empty) -> {
+              // Closed by the test.
+              empty.registerBean(
+                  "store",
+                  ElectionProvider.class,
+                  () -> store,
+                  bean -> bean.setDestroyMethodName(""));
+              empty.registerBean("machine", Environment.class, () -> store.machine(name));
+            })
             .run();
     return new Instance(context, name);
   }

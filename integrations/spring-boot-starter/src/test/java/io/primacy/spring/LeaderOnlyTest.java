@@ -199,17 +199,16 @@ final class LeaderOnlyTest {
   private static int awaitStandstill(Trace trace) throws InterruptedException {
     int[] ticks = {-1};
     await("no method begins")
-        .until(
-            () -> {
-              int before = ticks[0];
-              ticks[0] = trace.ticks.get();
-              try {
-                Thread.sleep(100);
-              } catch (InterruptedException e) {
-                throw new AssertionError(e);
-              }
-              return before == ticks[0];
-            });
+        .until(() -> {
+          int before = ticks[0];
+          ticks[0] = trace.ticks.get();
+          try {
+            Thread.sleep(100);
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+          return before == ticks[0];
+        });
     return ticks[0];
   }
 

@@ -102,11 +102,10 @@ final class ListenerTest {
       TopicPartition partition = new TopicPartition("payouts", 0);
       MockConsumer<String, String> consumer = new MockConsumer<>(OffsetResetStrategy.EARLIEST);
       consumer.updateBeginningOffsets(Map.of(partition, 0L));
-      consumer.schedulePollTask(
-          () -> {
-            consumer.rebalance(List.of(partition));
-            consumer.addRecord(new ConsumerRecord<>("payouts", 0, 0, "", "first"));
-          });
+      consumer.schedulePollTask(() -> {
+        consumer.rebalance(List.of(partition));
+        consumer.addRecord(new ConsumerRecord<>("payouts", 0, 0, "", "first"));
+      });
       return consumer;
     }
   }

@@ -132,24 +132,23 @@ final class LockGuardTest {
     void aReleasedKeyIsFreeForWhatRunsAfterTheCommit() {
       start(plain());
       List<HeldLock> later = new ArrayList<>();
-      transactions.executeWithoutResult(
-          status -> {
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public void afterCommit() {
-                    try (HeldLock lock = lock()) {
-                      later.add(lock);
-                    }
-                  }
+      transactions.executeWithoutResult(status -> {
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCommit() {
+                try (HeldLock lock = lock()) {
+                  later.add(lock);
+                }
+              }
 
-                  @Override
-                  public void afterCompletion(int outcome) {
-                    afterCommit();
-                  }
-                });
-            guardAndRelease();
-          });
+              @Override
+              public void afterCompletion(int outcome) {
+                afterCommit();
+              }
+            });
+        guardAndRelease();
+      });
       assertThat(later).hasSize(2);
     }
 
@@ -162,14 +161,13 @@ final class LockGuardTest {
         Locks coins = other.bean(Elections.class).locks("coins");
         coins.tryLock(Set.of("b"), "warm-up", Duration.ofMinutes(1)).orElseThrow().close();
 
-        transactions.executeWithoutResult(
-            status -> {
-              guardAndRelease();
-              store.delay("n1", Duration.ofMillis(200));
-              if (rollsBack) {
-                status.setRollbackOnly();
-              }
-            });
+        transactions.executeWithoutResult(status -> {
+          guardAndRelease();
+          store.delay("n1", Duration.ofMillis(200));
+          if (rollsBack) {
+            status.setRollbackOnly();
+          }
+        });
 
         assertThat(coins.tryLock(Set.of("a"), "next", Duration.ZERO))
             .hasValueSatisfying(HeldLock::close);
@@ -180,11 +178,10 @@ final class LockGuardTest {
     void aCommitSucceedsAlthoughTheStoreDoesNotConfirmTheRelease() {
       start(plain());
 
-      transactions.executeWithoutResult(
-          status -> {
-            guardAndRelease();
-            store.holdRequests();
-          });
+      transactions.executeWithoutResult(status -> {
+        guardAndRelease();
+        store.holdRequests();
+      });
 
       store.releaseRequests();
       try (HeldLock next = lock()) {
@@ -209,11 +206,9 @@ final class LockGuardTest {
             }
           };
 
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status ->
-                          TransactionSynchronizationManager.registerSynchronization(callback)))
+      assertThatThrownBy(() ->
+              transactions.executeWithoutResult(
+                  status -> TransactionSynchronizationManager.registerSynchronization(callback)))
           .isInstanceOf(PessimisticLockingFailureException.class);
 
       assertThat(sql.queryForList("select id from payment")).isEmpty();
@@ -286,11 +281,10 @@ final class LockGuardTest {
       transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
       Runnable request =
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    new JdbcTemplate(instance.bean(DataSource.class)).execute("select 1");
-                    guardAndRelease();
-                  });
+              transactions.executeWithoutResult(status -> {
+                new JdbcTemplate(instance.bean(DataSource.class)).execute("select 1");
+                guardAndRelease();
+              });
 
       assertThatThrownBy(request::run)
           .isInstanceOf(PessimisticLockingFailureException.class)
@@ -303,16 +297,13 @@ final class LockGuardTest {
     void aGuardThatARollbackToASavepointHasEndedIsRepeatedBeforeTheCommit() {
       start(new DriverManagerDataSource(url() + "&readOnlyMode=ignore"));
       transactions.setReadOnly(true);
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status -> {
-                        Object savepoint = status.createSavepoint();
-                        guardAndRelease();
-                        status.rollbackToSavepoint(savepoint);
-                        new JdbcTemplate(plain())
-                            .update("update primacy_fence set token = token + 1");
-                      }))
+      assertThatThrownBy(() ->
+              transactions.executeWithoutResult(status -> {
+                Object savepoint = status.createSavepoint();
+                guardAndRelease();
+                status.rollbackToSavepoint(savepoint);
+                new JdbcTemplate(plain()).update("update primacy_fence set token = token + 1");
+              }))
           .isInstanceOf(PessimisticLockingFailureException.class);
     }
 
@@ -321,14 +312,12 @@ final class LockGuardTest {
       start(plain());
       transactions.setReadOnly(true);
       HeldLock lock = lock();
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status -> {
-                        guard.guard(lock);
-                        lock.pin().orElseThrow().abandon();
-                        await("the loss").until(() -> lock.ended().toCompletableFuture().isDone());
-                      }))
+      assertThatThrownBy(() ->
+              transactions.executeWithoutResult(status -> {
+                guard.guard(lock);
+                lock.pin().orElseThrow().abandon();
+                await("the loss").until(() -> lock.ended().toCompletableFuture().isDone());
+              }))
           .isInstanceOf(PessimisticLockingFailureException.class);
     }
 
@@ -343,11 +332,10 @@ final class LockGuardTest {
           new TransactionSynchronization() {
             @Override
             public void afterCompletion(int outcome) {
-              transactions.executeWithoutResult(
-                  status -> {
-                    guardAndRelease();
-                    new JdbcTemplate(chosen.get()).update("insert into receipt values (1)");
-                  });
+              transactions.executeWithoutResult(status -> {
+                guardAndRelease();
+                new JdbcTemplate(chosen.get()).update("insert into receipt values (1)");
+              });
               seen.addAll(other.queryForList("table receipt", Integer.class));
             }
           };

@@ -87,9 +87,8 @@ final class MovingApplicationTest {
                     "primacy.election.node=" + node,
                     "primacy.election.timing.lease=1m")
                 .properties(store)
-                .initializers(
-                    (GenericApplicationContext empty) ->
-                        empty.registerBean(DataSource.class, database::dataSource))
+                .initializers((GenericApplicationContext empty) ->
+                    empty.registerBean(DataSource.class, database::dataSource))
                 .run(),
             node);
     started.add(instance);

@@ -102,11 +102,10 @@ class OtherDatabaseTest {
     assertThrows(
         NotLeadingException.class,
         () ->
-            current.whileHeld(
-                () -> {
-                  leadership.revoke();
-                  return "paid";
-                }));
+            current.whileHeld(() -> {
+              leadership.revoke();
+              return "paid";
+            }));
   }
 
   @Test
@@ -165,11 +164,10 @@ class OtherDatabaseTest {
           .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
           .withPropertyValues(
               "spring.application.name=payments", "primacy.election.provider=memory")
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasMessageContaining("provider=memory would let every instance lead"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasMessageContaining("provider=memory would let every instance lead"));
     }
   }
 
@@ -182,19 +180,18 @@ class OtherDatabaseTest {
             .withPropertyValues("spring.application.name=payments");
     change
         .apply(application)
-        .run(
-            context -> {
-              Throwable refused = context.getStartupFailure();
-              while (refused != null && !(refused instanceof StartupException)) {
-                refused = refused.getCause();
-              }
-              assertEquals(
-                  "Primacy needs PostgreSQL, MySQL or MariaDB, and the database of the application is"
-                      + " H2. For local development, set primacy.election.provider=memory. For"
-                      + " tests, add io.primacy:primacy-tck in test scope. Otherwise, set"
-                      + " primacy.election.postgres.url or primacy.election.mysql.url, user and"
-                      + " password.",
-                  refused == null ? "started" : refused.getMessage());
-            });
+        .run(context -> {
+          Throwable refused = context.getStartupFailure();
+          while (refused != null && !(refused instanceof StartupException)) {
+            refused = refused.getCause();
+          }
+          assertEquals(
+              "Primacy needs PostgreSQL, MySQL or MariaDB, and the database of the application is"
+                  + " H2. For local development, set primacy.election.provider=memory. For"
+                  + " tests, add io.primacy:primacy-tck in test scope. Otherwise, set"
+                  + " primacy.election.postgres.url or primacy.election.mysql.url, user and"
+                  + " password.",
+              refused == null ? "started" : refused.getMessage());
+        });
   }
 }

@@ -254,24 +254,22 @@ final class ProxyLimitsTest {
   static class FrozenProxy {
     @Bean
     static Wrapper wrapper() {
-      return new Wrapper(
-          job -> {
-            ProxyFactory proxy = new ProxyFactory(job);
-            proxy.setFrozen(true);
-            return proxy.getProxy();
-          });
+      return new Wrapper(job -> {
+        ProxyFactory proxy = new ProxyFactory(job);
+        proxy.setFrozen(true);
+        return proxy.getProxy();
+      });
     }
   }
 
   static class ForeignProxy {
     @Bean
     static Wrapper wrapper() {
-      return new Wrapper(
-          job ->
-              Proxy.newProxyInstance(
-                  Job.class.getClassLoader(),
-                  new Class<?>[] {Runnable.class},
-                  (proxy, method, values) -> method.invoke(job, values)));
+      return new Wrapper(job ->
+          Proxy.newProxyInstance(
+              Job.class.getClassLoader(),
+              new Class<?>[] {Runnable.class},
+              (proxy, method, values) -> method.invoke(job, values)));
     }
   }
 
@@ -284,14 +282,13 @@ final class ProxyLimitsTest {
   static class AsyncInInnerProxy {
     @Bean
     static Wrapper wrapper() {
-      return new Wrapper(
-          job -> {
-            ProxyFactory proxy = new ProxyFactory(job);
-            proxy.setProxyTargetClass(true);
-            proxy.addAdvisor(new AsyncAnnotationAdvisor());
-            proxy.setFrozen(true);
-            return proxy.getProxy();
-          });
+      return new Wrapper(job -> {
+        ProxyFactory proxy = new ProxyFactory(job);
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvisor(new AsyncAnnotationAdvisor());
+        proxy.setFrozen(true);
+        return proxy.getProxy();
+      });
     }
   }
 
@@ -584,11 +581,10 @@ final class ProxyLimitsTest {
 
     store.releaseRequests();
     await("methods run")
-        .until(
-            () -> {
-              context.getBean(Subclass.class).inherited(work);
-              return runs.getAndSet(0) > 0;
-            });
+        .until(() -> {
+          context.getBean(Subclass.class).inherited(work);
+          return runs.getAndSet(0) > 0;
+        });
     callAll.run();
     assertEquals(proxyTargetClass ? 12 : 11, runs.get());
   }

@@ -192,13 +192,12 @@ public final class ScriptedApplication implements AutoCloseable {
                 "primacy.election.timing.lease=2m",
                 "primacy.election.timing.drain-limit=1m")
             .properties(properties)
-            .initializers(
-                (GenericApplicationContext empty) -> {
-                  empty.registerBean(
-                      ElectionProvider.class, () -> store, bean -> bean.setDestroyMethodName(""));
-                  empty.registerBean("machine", Environment.class, () -> store.machine("n1"));
-                  empty.registerBean(Script.class, () -> new Script(this));
-                })
+            .initializers((GenericApplicationContext empty) -> {
+              empty.registerBean(
+                  ElectionProvider.class, () -> store, bean -> bean.setDestroyMethodName(""));
+              empty.registerBean("machine", Environment.class, () -> store.machine("n1"));
+              empty.registerBean(Script.class, () -> new Script(this));
+            })
             .run();
   }
 

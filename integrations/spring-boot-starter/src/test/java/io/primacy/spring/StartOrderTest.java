@@ -127,11 +127,10 @@ class StartOrderTest {
   void anApplicationWithR2dbcIsToldWhatWorks() throws Exception {
     ApplicationContextRunner reactive =
         application.withPropertyValues("spring.r2dbc.url=r2dbc:postgresql://127.0.0.1/app");
-    reactive.run(
-        context -> {
-          String message = context.getStartupFailure().getMessage();
-          assertThat(message).contains("Set primacy.election.postgres.url=jdbc:");
-        });
+    reactive.run(context -> {
+      String message = context.getStartupFailure().getMessage();
+      assertThat(message).contains("Set primacy.election.postgres.url=jdbc:");
+    });
     reactive
         .withPropertyValues(
             "primacy.election.postgres.url=jdbc:postgresql://127.0.0.1:" + FreePorts.one() + "/app")
@@ -153,11 +152,10 @@ class StartOrderTest {
               fenced
                   .withBean(DataSource.class, () -> down)
                   .withBean(JdbcTransactionManager.class, down))) {
-        each.run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              assertEquals(List.of(), context.getBean(PrimacyLifecycle.class).status().names());
-            });
+        each.run(context -> {
+          assertNull(context.getStartupFailure());
+          assertEquals(List.of(), context.getBean(PrimacyLifecycle.class).status().names());
+        });
       }
     } finally {
       SpringProperties.setProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME, null);

@@ -205,11 +205,10 @@ public abstract class ContainersHarness implements BackendHarness {
                 .formatted(server));
       }
       created.attach(container, server.number);
-      starts.add(
-          () -> {
-            server.managed.create(container);
-            return server;
-          });
+      starts.add(() -> {
+        server.managed.create(container);
+        return server;
+      });
     }
     runConcurrently(starts);
     group.awaitReady();

@@ -52,7 +52,8 @@ public final class NewBackend {
             --blocking    for a client library whose calls block until the store answers, such as JDBC
             --containers  test with the server's container image instead of an installed server
             NAME          the name of the store in the configuration: lower-case letters and digits
-            PACKAGE       the Java package; by default org.NAME""");
+            PACKAGE       the Java package; by default org.NAME\
+          """);
       return 2;
     }
     String name = args.get(0);
@@ -107,20 +108,20 @@ public final class NewBackend {
   private static String repositoriesXml(Path repository) {
     return """
 
-          <repositories>
-            <repository>
-              <id>primacy</id>
-              <url>%1$s</url>
-            </repository>
-          </repositories>
-          <pluginRepositories>
-            <pluginRepository>
-              <id>primacy</id>
-              <url>%1$s</url>
-            </pluginRepository>
-          </pluginRepositories>
+      <repositories>
+        <repository>
+          <id>primacy</id>
+          <url>%1$s</url>
+        </repository>
+      </repositories>
+      <pluginRepositories>
+        <pluginRepository>
+          <id>primacy</id>
+          <url>%1$s</url>
+        </pluginRepository>
+      </pluginRepositories>
 
-        """
+    """
         .formatted(repository.toUri());
   }
 }

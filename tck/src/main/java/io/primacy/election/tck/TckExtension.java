@@ -208,14 +208,9 @@ final class TckExtension
     String version =
         context
             .getConfigurationParameter("tck.store.version")
-            .or(
-                () ->
-                    Optional.ofNullable(
-                        run.harness()
-                            .provider()
-                            .getClass()
-                            .getPackage()
-                            .getImplementationVersion()))
+            .or(() ->
+                Optional.ofNullable(
+                    run.harness().provider().getClass().getPackage().getImplementationVersion()))
             .orElse("unknown");
     synchronized (run) {
       TckReport report = run.report(version);
@@ -271,12 +266,11 @@ final class TckExtension
       // JUnit lets an invocation proceed only once, so a repetition calls the method directly.
       attempt =
           cluster.finish(
-              thrownBy(
-                  () ->
-                      ReflectionSupport.invokeMethod(
-                          invocationContext.getExecutable(),
-                          context.getRequiredTestInstance(),
-                          repeated)));
+              thrownBy(() ->
+                  ReflectionSupport.invokeMethod(
+                      invocationContext.getExecutable(),
+                      context.getRequiredTestInstance(),
+                      repeated)));
       leniency = leniency.and(Leniency.forRepetition(reason.get())).and(cluster.leniency());
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -313,9 +307,8 @@ final class TckExtension
     }
     if (attempt.failedOnlyByUnsentWrite()) {
       return Optional.of(UNSENT_WRITE_REASON)
-          .filter(
-              reason ->
-                  Collections.frequency(earlierReasons, reason) < MAX_UNSENT_WRITE_REPETITIONS);
+          .filter(reason ->
+              Collections.frequency(earlierReasons, reason) < MAX_UNSENT_WRITE_REPETITIONS);
     }
     return mayBeCausedByLoad(context, attempt)
         ? Optional.of("the machine was too slow: " + attempt.load())

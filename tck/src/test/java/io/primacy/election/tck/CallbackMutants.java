@@ -156,13 +156,12 @@ final class CallbackMutants {
     @Override
     public Registration observe(ElectionObserver observer) {
       AtomicBoolean told = new AtomicBoolean();
-      return right.observe(
-          view -> {
-            if (!told.get()) {
-              told.set(view.leader().isPresent());
-              observer.changed(view);
-            }
-          });
+      return right.observe(view -> {
+        if (!told.get()) {
+          told.set(view.leader().isPresent());
+          observer.changed(view);
+        }
+      });
     }
   }
 

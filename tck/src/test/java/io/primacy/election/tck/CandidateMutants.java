@@ -89,13 +89,12 @@ final class CandidateMutants {
       public CompletionStage<Void> campaign(Candidacy candidacy, Contender contender) {
         int others = right.view().map(view -> view.candidates().size()).orElse(0);
         CompletionStage<Void> stood = super.campaign(candidacy, contender);
-        return stood.thenCompose(
-            nothing -> {
-              int before = right.view().map(view -> view.candidates().size()).orElse(others);
-              return candidacy.priority() != 0 || before < 2
-                  ? stood
-                  : super.campaign(candidacy.withPriority(before), contender);
-            });
+        return stood.thenCompose(nothing -> {
+          int before = right.view().map(view -> view.candidates().size()).orElse(others);
+          return candidacy.priority() != 0 || before < 2
+              ? stood
+              : super.campaign(candidacy.withPriority(before), contender);
+        });
       }
     };
   }

@@ -64,13 +64,12 @@ final class HintMutants {
       @Override
       public Registration watch(RecordKey k, Hint hint) {
         Registration watch = b.watch(k, hint);
-        h.onServerLoss(
-            () -> {
-              watch.close();
-              if (hintsOnce) {
-                hint.mayHaveChanged(Hint.UNKNOWN);
-              }
-            });
+        h.onServerLoss(() -> {
+          watch.close();
+          if (hintsOnce) {
+            hint.mayHaveChanged(Hint.UNKNOWN);
+          }
+        });
         return watch;
       }
     };
@@ -230,12 +229,11 @@ final class HintMutants {
                         k,
                         version ->
                             b.read(k)
-                                .thenAccept(
-                                    f -> {
-                                      if (f.isPresent()) {
-                                        hint.mayHaveChanged(version);
-                                      }
-                                    }));
+                                .thenAccept(f -> {
+                                  if (f.isPresent()) {
+                                    hint.mayHaveChanged(version);
+                                  }
+                                }));
                   }
                 }));
   }
@@ -248,12 +246,11 @@ final class HintMutants {
         (b, c, h) -> {
           AtomicInteger reported = new AtomicInteger(changes.get());
           AtomicBoolean cancelled = new AtomicBoolean();
-          h.onCompact(
-              () -> {
-                if (h.isAway(c.node()) && changes.get() > reported.get() + 1) {
-                  cancelled.set(true);
-                }
-              });
+          h.onCompact(() -> {
+            if (h.isAway(c.node()) && changes.get() > reported.get() + 1) {
+              cancelled.set(true);
+            }
+          });
           return new MutantBackend(b, c) {
             @Override
             public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
@@ -325,11 +322,8 @@ final class HintMutants {
       @Override
       public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
         CompletionStage<WriteOutcome> write = b.write(k, e, v);
-        write.thenRun(
-            () ->
-                hints
-                    .getOrDefault(k, List.of())
-                    .forEach(hint -> hint.mayHaveChanged(Hint.UNKNOWN)));
+        write.thenRun(() ->
+            hints.getOrDefault(k, List.of()).forEach(hint -> hint.mayHaveChanged(Hint.UNKNOWN)));
         return write;
       }
 
@@ -389,12 +383,11 @@ final class HintMutants {
       @Override
       public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
         return b.write(k, e, v)
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (outcome instanceof WriteOutcome.Committed committed) {
-                    last.put(k, committed.version());
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              if (outcome instanceof WriteOutcome.Committed committed) {
+                last.put(k, committed.version());
+              }
+            });
       }
 
       @Override

@@ -53,10 +53,8 @@ final class KeyAndCallMutants {
             keyed(k -> new RecordKey("all", k.kind() + "." + k.name()))),
         mutant(
             "truncates names to 100 characters",
-            keyed(
-                k ->
-                    new RecordKey(
-                        k.kind(), k.name().substring(0, Math.min(100, k.name().length()))))),
+            keyed(k ->
+                new RecordKey(k.kind(), k.name().substring(0, Math.min(100, k.name().length()))))),
         mutant("refuses two dots in a row", refusing(path -> path.contains(".."))),
         mutant("refuses names that end with a dot", refusing(path -> path.endsWith("."))),
         mutant(
@@ -87,10 +85,8 @@ final class KeyAndCallMutants {
             dark(() -> CompletableFuture.completedFuture(new WriteOutcome.Committed(9_999)))),
         mutant(
             "reports writes without a response as conflicts",
-            dark(
-                () ->
-                    CompletableFuture.completedFuture(
-                        new WriteOutcome.Conflict(Optional.empty())))),
+            dark(() ->
+                CompletableFuture.completedFuture(new WriteOutcome.Conflict(Optional.empty())))),
         mutant("blocks its caller while it is cut off", KeyAndCallMutants::blocking),
         mutant("repeats writes without a response", KeyAndCallMutants::retrying),
         mutant(
@@ -326,12 +322,11 @@ final class KeyAndCallMutants {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         boolean late = closed;
         b.write(k, e, v)
-            .thenAccept(
-                outcome -> {
-                  if (!closed || late) {
-                    answer.complete(outcome);
-                  }
-                });
+            .thenAccept(outcome -> {
+              if (!closed || late) {
+                answer.complete(outcome);
+              }
+            });
         return answer;
       }
 

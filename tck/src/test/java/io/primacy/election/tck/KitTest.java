@@ -127,13 +127,12 @@ class KitTest {
     String md = Files.readString(reports.resolve("simulated.md"));
     assertTrue(
         md.lines()
-            .anyMatch(
-                line ->
-                    line.startsWith("| VERSION-3 |")
-                        && line.contains("| FAILED |")
-                        && line.contains(
-                            "VERSION-3 failed: The provider declares SURVIVES_FULL_RESTART, but the harness cannot"
-                                + " inject RESTART_SERVICE")),
+            .anyMatch(line ->
+                line.startsWith("| VERSION-3 |")
+                    && line.contains("| FAILED |")
+                    && line.contains(
+                        "VERSION-3 failed: The provider declares SURVIVES_FULL_RESTART, but the harness cannot"
+                            + " inject RESTART_SERVICE")),
         md);
   }
 

@@ -50,10 +50,9 @@ class ListingRuleTest {
   @Test
   void aStoreWhoseUserMayNotListPasses() {
     assertThat(
-            failingRules(
-                paths -> {
-                  throw new SecurityException("Access denied");
-                }))
+            failingRules(paths -> {
+              throw new SecurityException("Access denied");
+            }))
         .isEmpty();
     assertThat(failingRules(paths -> Set.of())).isEmpty();
   }

@@ -107,11 +107,10 @@ final class LockMutants {
     Duration attempt = Duration.ofMillis(3);
     return node.locks(set)
         .tryLockAsync(keys, "", attempt)
-        .thenCompose(
-            lock ->
-                lock.isPresent() || wait.compareTo(attempt) <= 0
-                    ? CompletableFuture.completedStage(lock)
-                    : poll(node, set, keys, wait.minus(attempt)));
+        .thenCompose(lock ->
+            lock.isPresent() || wait.compareTo(attempt) <= 0
+                ? CompletableFuture.completedStage(lock)
+                : poll(node, set, keys, wait.minus(attempt)));
   }
 
   /** Tries the keys independently first, so two requests can each take one and both give up. */
@@ -126,14 +125,13 @@ final class LockMutants {
             .map(key -> locks.tryLockAsync(Set.of(key), "", wait).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            done -> {
-              List<HeldLock> held = tries.stream().flatMap(one -> one.join().stream()).toList();
-              held.forEach(HeldLock::close);
-              return held.size() == keys.size()
-                  ? locks.tryLockAsync(keys, "", wait)
-                  : CompletableFuture.completedStage(Optional.empty());
-            });
+        .thenCompose(done -> {
+          List<HeldLock> held = tries.stream().flatMap(one -> one.join().stream()).toList();
+          held.forEach(HeldLock::close);
+          return held.size() == keys.size()
+              ? locks.tryLockAsync(keys, "", wait)
+              : CompletableFuture.completedStage(Optional.empty());
+        });
   }
 
   /** Empties each request for a turn, so that no other node pauses. */

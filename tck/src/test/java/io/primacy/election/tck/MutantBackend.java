@@ -52,11 +52,10 @@ class MutantBackend implements ElectionBackend {
   final CompletionStage<WriteOutcome> force(RecordKey key, long expected, byte[] value) {
     return right
         .write(key, expected, value)
-        .thenCompose(
-            outcome ->
-                outcome instanceof WriteOutcome.Conflict conflict
-                    ? force(key, version(conflict.current()), value)
-                    : java.util.concurrent.CompletableFuture.completedStage(outcome));
+        .thenCompose(outcome ->
+            outcome instanceof WriteOutcome.Conflict conflict
+                ? force(key, version(conflict.current()), value)
+                : java.util.concurrent.CompletableFuture.completedStage(outcome));
   }
 
   static long version(Optional<StoredRecord> found) {

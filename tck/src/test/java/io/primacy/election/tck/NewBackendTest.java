@@ -64,10 +64,9 @@ class NewBackendTest {
           assertThat(text).startsWith("package com.example.store;");
           assertThat(Pattern.compile("Mariadb[A-Z]\\w+").matcher(text).results())
               .as("the classes that %s names", file)
-              .allSatisfy(
-                  name ->
-                      assertThat(project)
-                          .isDirectoryRecursivelyContaining("glob:**/" + name.group() + ".java"));
+              .allSatisfy(name ->
+                  assertThat(project)
+                      .isDirectoryRecursivelyContaining("glob:**/" + name.group() + ".java"));
           arguments.add(file.toString());
         }
       }

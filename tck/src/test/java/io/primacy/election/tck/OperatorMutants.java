@@ -247,11 +247,10 @@ final class OperatorMutants {
     public CompletionStage<HandoverOutcome> handOver(String election, String target, Actor by) {
       return right
           .handOver(election, target, by)
-          .thenCompose(
-              outcome ->
-                  outcome == HandoverOutcome.NOT_LEADER
-                      ? new CompletableFuture<>()
-                      : CompletableFuture.completedStage(outcome));
+          .thenCompose(outcome ->
+              outcome == HandoverOutcome.NOT_LEADER
+                  ? new CompletableFuture<>()
+                  : CompletableFuture.completedStage(outcome));
     }
   }
 
@@ -275,13 +274,12 @@ final class OperatorMutants {
     public CompletionStage<ReapOutcome> reap(String node, String run) {
       return right
           .reap(node, run)
-          .thenCompose(
-              outcome ->
-                  outcome == ReapOutcome.ANOTHER_RUN
-                      ? right
-                          .fence(node, new Actor("somebody", "some reason"))
-                          .thenApply(closed -> ReapOutcome.ANOTHER_RUN)
-                      : CompletableFuture.completedStage(outcome));
+          .thenCompose(outcome ->
+              outcome == ReapOutcome.ANOTHER_RUN
+                  ? right
+                      .fence(node, new Actor("somebody", "some reason"))
+                      .thenApply(closed -> ReapOutcome.ANOTHER_RUN)
+                  : CompletableFuture.completedStage(outcome));
     }
   }
 
@@ -329,30 +327,28 @@ final class OperatorMutants {
     @Override
     public Optional<ElectionView> view() {
       return super.view()
-          .map(
-              view -> {
-                List<ElectionView.Candidate> shown = new ArrayList<>(view.candidates());
-                known.forEach(
-                    (node, candidate) -> {
-                      if (view.candidate(node).isEmpty()) {
-                        shown.add(candidate);
-                      }
-                    });
-                view.candidates().forEach(candidate -> known.put(candidate.node(), candidate));
-                return new ElectionView(
-                    view.election(),
-                    view.exists(),
-                    view.version(),
-                    view.leader(),
-                    view.confirmed(),
-                    view.token(),
-                    shown,
-                    view.directives(),
-                    view.request(),
-                    view.transitions(),
-                    view.cleared(),
-                    view.seenAt());
-              });
+          .map(view -> {
+            List<ElectionView.Candidate> shown = new ArrayList<>(view.candidates());
+            known.forEach((node, candidate) -> {
+              if (view.candidate(node).isEmpty()) {
+                shown.add(candidate);
+              }
+            });
+            view.candidates().forEach(candidate -> known.put(candidate.node(), candidate));
+            return new ElectionView(
+                view.election(),
+                view.exists(),
+                view.version(),
+                view.leader(),
+                view.confirmed(),
+                view.token(),
+                shown,
+                view.directives(),
+                view.request(),
+                view.transitions(),
+                view.cleared(),
+                view.seenAt());
+          });
     }
   }
 }

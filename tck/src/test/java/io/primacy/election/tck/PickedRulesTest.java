@@ -85,9 +85,8 @@ class PickedRulesTest {
             filtered(RULE).configurationParameter("tck.rules", "*"))) {
       assertThat(run(request).getFailures())
           .singleElement()
-          .satisfies(
-              failure ->
-                  assertThat(failure.getException()).hasMessageStartingWith("No verdict for "));
+          .satisfies(failure ->
+              assertThat(failure.getException()).hasMessageStartingWith("No verdict for "));
     }
   }
 

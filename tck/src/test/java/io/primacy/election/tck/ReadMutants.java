@@ -99,13 +99,12 @@ final class ReadMutants {
       @Override
       public CompletionStage<Optional<StoredRecord>> read(RecordKey k) {
         return b.read(k)
-            .thenApply(
-                now -> {
-                  Optional<StoredRecord> before = older.put(k, now);
-                  return before != null && before.isPresent() && ++reads % 3 == 0
-                      ? Optional.of(new StoredRecord(Math.max(1, version(before) - 1), new byte[0]))
-                      : now;
-                });
+            .thenApply(now -> {
+              Optional<StoredRecord> before = older.put(k, now);
+              return before != null && before.isPresent() && ++reads % 3 == 0
+                  ? Optional.of(new StoredRecord(Math.max(1, version(before) - 1), new byte[0]))
+                  : now;
+            });
       }
     };
   }
@@ -117,13 +116,12 @@ final class ReadMutants {
       @Override
       public CompletionStage<Optional<StoredRecord>> read(RecordKey k) {
         return b.read(k)
-            .thenApply(
-                now -> {
-                  if (now.isPresent()) {
-                    first.putIfAbsent(k, now);
-                  }
-                  return first.getOrDefault(k, now);
-                });
+            .thenApply(now -> {
+              if (now.isPresent()) {
+                first.putIfAbsent(k, now);
+              }
+              return first.getOrDefault(k, now);
+            });
       }
     };
   }
@@ -145,11 +143,10 @@ final class ReadMutants {
       public CompletionStage<Optional<StoredRecord>> read(RecordKey k) {
         boolean cached = written.remove(k) && cache.containsKey(k);
         return b.read(k)
-            .thenApply(
-                now -> {
-                  Optional<StoredRecord> before = cache.put(k, now);
-                  return cached && before != null ? before : now;
-                });
+            .thenApply(now -> {
+              Optional<StoredRecord> before = cache.put(k, now);
+              return cached && before != null ? before : now;
+            });
       }
     };
   }
@@ -167,13 +164,12 @@ final class ReadMutants {
           return CompletableFuture.completedStage(Optional.empty());
         }
         return b.read(k)
-            .thenApply(
-                found -> {
-                  if (found.isEmpty()) {
-                    missingUntil.put(k, now + MISSING_NANOS);
-                  }
-                  return found;
-                });
+            .thenApply(found -> {
+              if (found.isEmpty()) {
+                missingUntil.put(k, now + MISSING_NANOS);
+              }
+              return found;
+            });
       }
 
       @Override
@@ -222,9 +218,8 @@ final class ReadMutants {
         if (present == null || present.isDone()) {
           CompletableFuture<Optional<StoredRecord>> next = new CompletableFuture<>();
           b.read(k)
-              .whenComplete(
-                  (found, failure) ->
-                      loop.schedule(READ_DELAY, () -> complete(next, found, failure)));
+              .whenComplete((found, failure) ->
+                  loop.schedule(READ_DELAY, () -> complete(next, found, failure)));
           present = next;
           open.put(k, next);
         }
@@ -257,15 +252,13 @@ final class ReadMutants {
       @Override
       public CompletionStage<Optional<StoredRecord>> read(RecordKey k) {
         return b.read(k)
-            .thenApply(
-                now -> {
-                  Optional<StoredRecord> before = last.put(k, now);
-                  return now.map(
-                      r ->
-                          before != null && before.isPresent() && version(before) < r.version()
-                              ? new StoredRecord(version(before), r.value())
-                              : r);
-                });
+            .thenApply(now -> {
+              Optional<StoredRecord> before = last.put(k, now);
+              return now.map(r ->
+                  before != null && before.isPresent() && version(before) < r.version()
+                      ? new StoredRecord(version(before), r.value())
+                      : r);
+            });
       }
     };
   }

@@ -34,7 +34,8 @@ record RedisStore(boolean readsFromReplica) implements ElectionProvider {
       if (redis.call('HGET', KEYS[1], 'version') or '0') ~= ARGV[1] then return 0 end
       local version = redis.call('INCR', KEYS[2])
       redis.call('HSET', KEYS[1], 'version', version, 'value', ARGV[2])
-      return version""";
+      return version\
+      """;
 
   @Override
   public String name() {

@@ -126,17 +126,15 @@ final class ShardGroupMutants {
     AtomicInteger members = new AtomicInteger();
     right
         .election(group.name())
-        .observe(
-            view -> {
-              int now = view.candidates().size();
-              if (now > members.getAndSet(now)) {
-                shards
-                    .owned()
-                    .forEach(
-                        shard ->
-                            right.election(group.name() + "." + shard).stepDown(Duration.ZERO));
-              }
-            });
+        .observe(view -> {
+          int now = view.candidates().size();
+          if (now > members.getAndSet(now)) {
+            shards
+                .owned()
+                .forEach(
+                    shard -> right.election(group.name() + "." + shard).stepDown(Duration.ZERO));
+          }
+        });
     return shards;
   }
 

@@ -52,14 +52,13 @@ class TckRunTest {
   private Future<Integer> entering(Rule rule) {
     CompletableFuture<Integer> place = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                place.complete(run.acquireSlot(rule));
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            place.complete(run.acquireSlot(rule));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return place;

@@ -77,11 +77,10 @@ final class WaitingMutants {
               @Override
               public CompletionStage<Void> withdraw() {
                 return e.withdraw()
-                    .thenCompose(
-                        nothing ->
-                            stuck.get()
-                                ? new CompletableFuture<>()
-                                : CompletableFuture.completedStage(null));
+                    .thenCompose(nothing ->
+                        stuck.get()
+                            ? new CompletableFuture<>()
+                            : CompletableFuture.completedStage(null));
               }
             });
   }

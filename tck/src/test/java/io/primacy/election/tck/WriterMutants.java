@@ -127,12 +127,11 @@ final class WriterMutants {
       @Override
       public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
         return b.write(k, e, v)
-            .thenCompose(
-                outcome ->
-                    outcome instanceof WriteOutcome.Unknown unknown
-                            && h.suffers(c.node(), Fault.RESET_CONNECTIONS)
-                        ? CompletableFuture.failedStage(unknown.cause())
-                        : CompletableFuture.completedStage(outcome));
+            .thenCompose(outcome ->
+                outcome instanceof WriteOutcome.Unknown unknown
+                        && h.suffers(c.node(), Fault.RESET_CONNECTIONS)
+                    ? CompletableFuture.failedStage(unknown.cause())
+                    : CompletableFuture.completedStage(outcome));
       }
     };
   }

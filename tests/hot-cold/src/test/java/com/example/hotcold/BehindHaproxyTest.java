@@ -74,12 +74,11 @@ final class BehindHaproxyTest {
     await()
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              HttpURLConnection request = (HttpURLConnection) address.toURL().openConnection();
-              request.setReadTimeout(10_000);
-              assertThat(request.getResponseCode() + " " + request.getHeaderField("Node"))
-                  .isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          HttpURLConnection request = (HttpURLConnection) address.toURL().openConnection();
+          request.setReadTimeout(10_000);
+          assertThat(request.getResponseCode() + " " + request.getHeaderField("Node"))
+              .isEqualTo(expected);
+        });
   }
 }

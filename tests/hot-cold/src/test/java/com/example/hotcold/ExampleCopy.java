@@ -47,10 +47,9 @@ final class ExampleCopy implements AutoCloseable {
       for (Path file : files.toList()) {
         String text =
             PORT.matcher(Files.readString(file))
-                .replaceAll(
-                    port ->
-                        ports.computeIfAbsent(
-                            port.group(), old -> FreePorts.inRows(1, 2).get(0).toString()))
+                .replaceAll(port ->
+                    ports.computeIfAbsent(
+                        port.group(), old -> FreePorts.inRows(1, 2).get(0).toString()))
                 .replace("provider =", "timing.lease = 4s, provider =")
                 .replace("hold-off = 5s", "hold-off = 1s");
         Files.writeString(conf.resolve(file.getFileName()), text);

@@ -78,13 +78,12 @@ final class HotColdTest {
     try (Stream<Path> files = Files.list(ExampleCopy.SOURCE.resolve("target/lib"))) {
       assertThat(files.filter(file -> file.getFileName().toString().startsWith("primacy-")))
           .isNotEmpty()
-          .allSatisfy(
-              file -> {
-                try (JarFile jar = new JarFile(file.toFile())) {
-                  assertThat(jar.getManifest().getMainAttributes().getValue("Primacy-Release"))
-                      .matches("preview \\d+");
-                }
-              });
+          .allSatisfy(file -> {
+            try (JarFile jar = new JarFile(file.toFile())) {
+              assertThat(jar.getManifest().getMainAttributes().getValue("Primacy-Release"))
+                  .matches("preview \\d+");
+            }
+          });
     }
   }
 
@@ -101,9 +100,8 @@ final class HotColdTest {
     try (Stream<Path> files = Files.walk(ExampleCopy.SOURCE.resolve("src/main/java"))) {
       assertThat(files.filter(Files::isRegularFile))
           .isNotEmpty()
-          .allSatisfy(
-              file ->
-                  assertThat(file).content().doesNotContainPattern("(?i)zookeeper|raft|atomix"));
+          .allSatisfy(file ->
+              assertThat(file).content().doesNotContainPattern("(?i)zookeeper|raft|atomix"));
     }
   }
 

@@ -109,15 +109,14 @@ final class BrokerPair implements AutoCloseable {
     Actor operator = new Actor("test", "maintenance");
     Timeline.waitFor(node + " leads")
         .ignoreExceptions()
-        .until(
-            () -> {
-              witness
-                  .operations()
-                  .handOver("broker", node, operator)
-                  .toCompletableFuture()
-                  .get(2, MINUTES);
-              return leaderAddress().equals(Optional.of(address(node)));
-            });
+        .until(() -> {
+          witness
+              .operations()
+              .handOver("broker", node, operator)
+              .toCompletableFuture()
+              .get(2, MINUTES);
+          return leaderAddress().equals(Optional.of(address(node)));
+        });
   }
 
   void signal(String signal, String node) throws IOException {

@@ -21,14 +21,13 @@ final class Clients {
       for (int i = 0; i < workload.clients(); i++) {
         Random random = new Random(seeds.nextLong());
         running.add(
-            threads.submit(
-                () -> {
-                  while (!stopping) {
-                    workload.submit(random);
-                    Fault.sleepUpTo(Duration.ofMillis(500), random);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              while (!stopping) {
+                workload.submit(random);
+                Fault.sleepUpTo(Duration.ofMillis(500), random);
+              }
+              return null;
+            }));
       }
     }
   }

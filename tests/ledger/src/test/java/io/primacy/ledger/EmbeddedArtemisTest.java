@@ -94,10 +94,8 @@ class EmbeddedArtemisTest {
       Path n1 = pair.start("n1");
       Path n2 = pair.start("n2");
       Timeline.waitFor("a start fails")
-          .until(
-              () ->
-                  (Files.readString(n1) + Files.readString(n2))
-                      .contains("The broker did not start"));
+          .until(() ->
+              (Files.readString(n1) + Files.readString(n2)).contains("The broker did not start"));
     }
   }
 

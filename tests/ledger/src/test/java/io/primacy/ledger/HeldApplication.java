@@ -22,9 +22,8 @@ public final class HeldApplication {
   public static void main(String[] arguments) {
     SmartInitializingSingleton hold = HeldApplication::hold;
     new SpringApplicationBuilder(PaymentsApplication.class)
-        .initializers(
-            (GenericApplicationContext context) ->
-                context.registerBean(SmartInitializingSingleton.class, () -> hold))
+        .initializers((GenericApplicationContext context) ->
+            context.registerBean(SmartInitializingSingleton.class, () -> hold))
         .run(arguments);
   }
 

@@ -32,11 +32,10 @@ record InvoiceWorkload(Database database) implements Workload {
   @Override
   public void awaitDone() {
     Timeline.waitFor("all invoices are in a complete run")
-        .until(
-            () ->
-                database.count(
-                        "invoice left join payment_run r on r.id = run where complete is not true")
-                    == 0);
+        .until(() ->
+            database.count(
+                    "invoice left join payment_run r on r.id = run where complete is not true")
+                == 0);
   }
 
   @Override

@@ -221,16 +221,15 @@ abstract class ListenerTests {
                 "destination=" + destination)
             .properties(broker().properties().toArray(String[]::new))
             .properties(style.properties().toArray(String[]::new))
-            .initializers(
-                (GenericApplicationContext empty) -> {
-                  empty.registerBean(
-                      "store",
-                      ElectionProvider.class,
-                      () -> store,
-                      bean -> bean.setDestroyMethodName(""));
-                  empty.registerBean("machine", Environment.class, () -> store.machine(node));
-                  empty.registerBean(Payouts.Gate.class, () -> gate);
-                })
+            .initializers((GenericApplicationContext empty) -> {
+              empty.registerBean(
+                  "store",
+                  ElectionProvider.class,
+                  () -> store,
+                  bean -> bean.setDestroyMethodName(""));
+              empty.registerBean("machine", Environment.class, () -> store.machine(node));
+              empty.registerBean(Payouts.Gate.class, () -> gate);
+            })
             .run();
     Application application =
         new Application(

@@ -82,10 +82,9 @@ final class ResendingWorkload implements Workload, AutoCloseable {
   public void awaitProgress() {
     int before = acknowledgedBy.size();
     Timeline.waitFor("the leader acknowledges messages")
-        .until(
-            () ->
-                acknowledgedBy.size() > before + 3
-                    && pair.leaderAddress().equals(Optional.of(acknowledgedBy.get(last))));
+        .until(() ->
+            acknowledgedBy.size() > before + 3
+                && pair.leaderAddress().equals(Optional.of(acknowledgedBy.get(last))));
   }
 
   @Override

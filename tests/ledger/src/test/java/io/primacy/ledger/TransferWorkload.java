@@ -89,10 +89,9 @@ final class TransferWorkload implements Workload {
   public void awaitProgress() {
     long before = ids.get();
     Timeline.waitFor("each instance confirms a new transfer")
-        .until(
-            () ->
-                cluster.instances().stream()
-                    .allMatch(instance -> latestConfirmed.getOrDefault(instance, 0L) > before));
+        .until(() ->
+            cluster.instances().stream()
+                .allMatch(instance -> latestConfirmed.getOrDefault(instance, 0L) > before));
   }
 
   @Override

@@ -233,10 +233,9 @@ class ModuleBoundariesTest {
     CLASSES.stream()
         .map(type -> type.getPackage())
         .distinct()
-        .forEach(
-            pack ->
-                assertTrue(
-                    pack.isAnnotatedWith(NullMarked.class),
-                    () -> pack.getName() + " has no @NullMarked package-info"));
+        .forEach(pack ->
+            assertTrue(
+                pack.isAnnotatedWith(NullMarked.class),
+                () -> pack.getName() + " has no @NullMarked package-info"));
   }
 }

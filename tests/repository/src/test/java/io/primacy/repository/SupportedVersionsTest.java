@@ -28,19 +28,14 @@ class SupportedVersionsTest {
             "JGroups-raft, inside the nodes", "jgroups-raft.version>(\\d+\\.\\d+)",
             "Atomix, inside the nodes", "atomix.version>(\\d+\\.\\d+)",
             "Spring Boot", "spring-boot.version>(\\d+\\.\\d+)")
-        .forEach(
-            (component, property) -> {
-              Matcher version = Pattern.compile(property).matcher(versions);
-              assertTrue(version.find(), property);
-              Pattern row =
-                  Pattern.compile(
-                      "\\| "
-                          + component
-                          + " \\| [^|]*\\b"
-                          + Pattern.quote(version.group(1))
-                          + "\\b");
-              assertTrue(
-                  row.matcher(list).find(), () -> "missing: " + component + " " + version.group(1));
-            });
+        .forEach((component, property) -> {
+          Matcher version = Pattern.compile(property).matcher(versions);
+          assertTrue(version.find(), property);
+          Pattern row =
+              Pattern.compile(
+                  "\\| " + component + " \\| [^|]*\\b" + Pattern.quote(version.group(1)) + "\\b");
+          assertTrue(
+              row.matcher(list).find(), () -> "missing: " + component + " " + version.group(1));
+        });
   }
 }

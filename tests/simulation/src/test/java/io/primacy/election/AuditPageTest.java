@@ -94,12 +94,11 @@ class AuditPageTest {
 
     assertThat(find("`(\\w+\\.\\w+)`", section))
         .isNotEmpty()
-        .allSatisfy(
-            name -> {
-              String[] parts = name.split("\\.", 2);
-              assertThat(sources.stream().filter(file -> file.endsWith(parts[0] + ".java")))
-                  .anySatisfy(file -> assertThat(file).content().contains(" " + parts[1] + "("));
-            });
+        .allSatisfy(name -> {
+          String[] parts = name.split("\\.", 2);
+          assertThat(sources.stream().filter(file -> file.endsWith(parts[0] + ".java")))
+              .anySatisfy(file -> assertThat(file).content().contains(" " + parts[1] + "("));
+        });
   }
 
   private static Path source(String store, String type) {
@@ -130,10 +129,8 @@ class AuditPageTest {
   private static Stream<Class<?>> classes(String simpleName) {
     Module module = AuditPageTest.class.getModule();
     return PACKAGES.stream()
-        .flatMap(
-            each ->
-                Stream.ofNullable(
-                    Class.forName(module, "io.primacy.election." + each + simpleName)));
+        .flatMap(each ->
+            Stream.ofNullable(Class.forName(module, "io.primacy.election." + each + simpleName)));
   }
 
   private static List<String> find(String regex, String text) {

@@ -74,11 +74,10 @@ class CallbacksTest {
   void anObserverMayCloseEverythingFromInsideItsCallback() {
     CompletableFuture<ElectionView> seen = new CompletableFuture<>();
     one.election("ledger")
-        .observe(
-            view -> {
-              one.close();
-              seen.complete(view);
-            });
+        .observe(view -> {
+          one.close();
+          seen.complete(view);
+        });
     get(seen);
     get(one.closeAsync());
   }
@@ -88,11 +87,10 @@ class CallbacksTest {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     one.election("ledger")
         .campaign(Candidacy.plain(), first)
-        .thenRun(
-            () -> {
-              one.close();
-              closed.complete(null);
-            });
+        .thenRun(() -> {
+          one.close();
+          closed.complete(null);
+        });
     get(closed);
     assertTrue(client.closed);
   }

@@ -58,17 +58,16 @@ class DistantNodeTest {
 
   private void keepBusy(Locks locks, Duration wait) {
     request(locks, wait)
-        .whenComplete(
-            (lock, failure) -> {
-              if (failure != null) {
-                failures.add(failure);
-                return;
-              }
-              if (lock.isPresent()) {
-                nearGrants++;
-                lock.get().close();
-              }
-              keepBusy(locks, wait);
-            });
+        .whenComplete((lock, failure) -> {
+          if (failure != null) {
+            failures.add(failure);
+            return;
+          }
+          if (lock.isPresent()) {
+            nearGrants++;
+            lock.get().close();
+          }
+          keepBusy(locks, wait);
+        });
   }
 }

@@ -87,9 +87,8 @@ class HandoverAndCloseTest {
             "n4", HandoverOutcome.TARGET_UNKNOWN,
             "", HandoverOutcome.TARGET_UNKNOWN,
             "a/b", HandoverOutcome.TARGET_UNKNOWN);
-    targets.forEach(
-        (target, outcome) ->
-            assertEquals(outcome, get(one.election("ledger").handOver(target)), target));
+    targets.forEach((target, outcome) ->
+        assertEquals(outcome, get(one.election("ledger").handOver(target)), target));
     assertTrue(held.isHeld());
     assertEquals(1, first.told.size(), first.told.toString());
   }
@@ -176,11 +175,10 @@ class HandoverAndCloseTest {
   @Test
   void closingFailsAThreadThatAwaitsLeadership() {
     Thread closer =
-        new Thread(
-            () -> {
-              RecordingContender.pause(100);
-              two.close();
-            });
+        new Thread(() -> {
+          RecordingContender.pause(100);
+          two.close();
+        });
     closer.start();
     assertEquals(
         "The elections of node 'n2' are closed.",

@@ -88,13 +88,12 @@ class ScaleTest {
       List<Optional<ElectionView.Holder>> leaders = new ArrayList<>();
       List<Long> versions = new ArrayList<>();
       LeaderElection ledger = observer.election("ledger");
-      ledger.observe(
-          view -> {
-            synchronized (leaders) {
-              leaders.add(view.leader());
-              versions.add(view.version());
-            }
-          });
+      ledger.observe(view -> {
+        synchronized (leaders) {
+          leaders.add(view.leader());
+          versions.add(view.version());
+        }
+      });
       get(one.election("ledger").campaign(Candidacy.plain(), new RecordingContender()));
       RecordingContender.lead(one.election("ledger"));
       get(one.election("ledger").withdraw());
@@ -123,15 +122,14 @@ class ScaleTest {
       CountDownLatch first = new CountDownLatch(1);
       CountDownLatch go = new CountDownLatch(1);
       List<Long> versions = new ArrayList<>();
-      ledger.observe(
-          view -> {
-            first.countDown();
-            await("the release").atMost(PATIENCE).until(() -> go.getCount() == 0);
-            synchronized (versions) {
-              versions.add(view.version());
-            }
-            throw new IllegalStateException("thrown by a test");
-          });
+      ledger.observe(view -> {
+        first.countDown();
+        await("the release").atMost(PATIENCE).until(() -> go.getCount() == 0);
+        synchronized (versions) {
+          versions.add(view.version());
+        }
+        throw new IllegalStateException("thrown by a test");
+      });
       first.await();
       RecordingContender same = new RecordingContender();
       for (int priority = 1; priority <= 20; priority++) {

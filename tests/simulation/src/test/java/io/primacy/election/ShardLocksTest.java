@@ -41,16 +41,15 @@ class ShardLocksTest {
           @Override
           public void granted(OwnedShard owned) {
             Thread restoring =
-                new Thread(
-                    () -> {
-                      try {
-                        restores.get().await();
-                      } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                      }
-                      unfinished.forEach(owned.locks()::restore);
-                      owned.locks().ready();
-                    });
+                new Thread(() -> {
+                  try {
+                    restores.get().await();
+                  } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                  }
+                  unfinished.forEach(owned.locks()::restore);
+                  owned.locks().ready();
+                });
             restoring.start();
           }
 

@@ -135,15 +135,10 @@ final class CheckedNodes implements AutoCloseable {
   /** Waits until each node has an open session and is a candidate, and one of them leads. */
   Node awaitAll() throws Exception {
     await("all nodes are candidates")
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node ->
-                            node.election()
-                                .view()
-                                .flatMap(v -> v.candidate(node.name))
-                                .isPresent()));
+        .until(() ->
+            nodes.stream()
+                .allMatch(node ->
+                    node.election().view().flatMap(v -> v.candidate(node.name)).isPresent()));
     return awaitLeaderAbove(0);
   }
 
@@ -151,16 +146,15 @@ final class CheckedNodes implements AutoCloseable {
   Node awaitLeaderAbove(long token) throws Exception {
     Node[] found = new Node[1];
     await("a leader with a token above " + token)
-        .until(
-            () -> {
-              for (Node node : nodes) {
-                if (node.held().filter(held -> held.token().value() > token).isPresent()) {
-                  found[0] = node;
-                  return true;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (Node node : nodes) {
+            if (node.held().filter(held -> held.token().value() > token).isPresent()) {
+              found[0] = node;
+              return true;
+            }
+          }
+          return false;
+        });
     return found[0];
   }
 

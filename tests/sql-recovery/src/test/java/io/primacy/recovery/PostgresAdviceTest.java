@@ -150,11 +150,10 @@ final class PostgresAdviceTest extends AdviceScenarios {
 
     await("the advice")
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              primary.sql(OLD_NODE_RENEWS);
-              return report(node.elections).contains("restart these nodes");
-            });
+        .until(() -> {
+          primary.sql(OLD_NODE_RENEWS);
+          return report(node.elections).contains("restart these nodes");
+        });
 
     cluster.awaitLeaderAbove(before);
   }

@@ -154,13 +154,13 @@ public final class KubernetesServer {
 
   private String kubeconfig(String address, String user) {
     return """
-        apiVersion: v1
-        kind: Config
-        current-context: test
-        contexts: [{name: test, context: {cluster: test, user: test}}]
-        clusters: [{name: test, cluster: {server: "%s", certificate-authority: "%s"}}]
-        users: [{name: test, user: {%s}}]
-        """
+    apiVersion: v1
+    kind: Config
+    current-context: test
+    contexts: [{name: test, context: {cluster: test, user: test}}]
+    clusters: [{name: test, cluster: {server: "%s", certificate-authority: "%s"}}]
+    users: [{name: test, user: {%s}}]
+    """
         .formatted(address, file("ca.crt"), user);
   }
 

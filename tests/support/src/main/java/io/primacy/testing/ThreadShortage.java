@@ -39,12 +39,10 @@ public final class ThreadShortage implements AutoCloseable {
   /* JUnit adds such a worker when a test blocks, and runs other tests on it. */
   private static boolean isCreatingAForkJoinWorker() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(ForkJoinWorkerThread.class.getName())
-                            && frame.getMethodName().equals("<init>")));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(ForkJoinWorkerThread.class.getName())
+                    && frame.getMethodName().equals("<init>")));
   }
 
   /** Limits the shortage to the threads that this one has started so far, and their descendants. */

@@ -117,11 +117,10 @@ class ContainersHarnessTest {
 
   @Test
   void aServerIsPausedAndKilledAndReturnsOnTheSamePorts() throws Exception {
-    start(
-        container ->
-            container
-                .withExposedPorts(2181, 8080)
-                .waitingFor(Wait.forLogMessage(".*binding to port.*", 1)));
+    start(container ->
+        container
+            .withExposedPorts(2181, 8080)
+            .waitingFor(Wait.forLogMessage(".*binding to port.*", 1)));
     await("the server answers").until(harness::answers);
     var ports = harness.running().getContainerInfo().getNetworkSettings().getPorts().toPrimitive();
 
@@ -154,11 +153,9 @@ class ContainersHarnessTest {
   void aServerThatExitsIsReportedWithItsOutput() {
     var briefly = Wait.forListeningPort().withStartupTimeout(Duration.ofSeconds(10));
 
-    assertThatThrownBy(
-            () ->
-                start(
-                    container ->
-                        container.withCommand("java", "--no-such-option").waitingFor(briefly)))
+    assertThatThrownBy(() ->
+            start(
+                container -> container.withCommand("java", "--no-such-option").waitingFor(briefly)))
         .hasMessageStartingWith("zookeeper server 1 ")
         .message()
         .containsSubsequence(
@@ -169,13 +166,11 @@ class ContainersHarnessTest {
 
   @Test
   void aMissingImageIsNamed() {
-    assertThatThrownBy(
-            () ->
-                start(
-                    container -> {
-                      container.setDockerImageName("primacy-local/missing");
-                      container.withImagePullPolicy(image -> false);
-                    }))
+    assertThatThrownBy(() ->
+            start(container -> {
+              container.setDockerImageName("primacy-local/missing");
+              container.withImagePullPolicy(image -> false);
+            }))
         .hasMessageStartingWith("zookeeper server 1 did not start")
         .hasMessageContaining("primacy-local/missing");
   }

@@ -266,11 +266,10 @@ class ContainersTest {
             .atMost(LIMIT)
             .pollInterval(LedgerNode.INTERVAL)
             .ignoreExceptionsInstanceOf(KeeperException.class) // The servers may be electing.
-            .until(
-                () -> {
-                  writes.add(client.exists(session, false).getMzxid());
-                  return writes.size() > RENEWALS;
-                });
+            .until(() -> {
+              writes.add(client.exists(session, false).getMzxid());
+              return writes.size() > RENEWALS;
+            });
       }
     } finally {
       client.close();

@@ -129,15 +129,14 @@ class HaproxyTest {
     Process haproxy = builder.start();
     try {
       Nodes.await("HAProxy listens")
-          .until(
-              () -> {
-                assertTrue(haproxy.isAlive(), () -> text(log));
-                try (Socket socket = connect()) {
-                  return socket.isConnected();
-                } catch (IOException e) {
-                  return false;
-                }
-              });
+          .until(() -> {
+            assertTrue(haproxy.isAlive(), () -> text(log));
+            try (Socket socket = connect()) {
+              return socket.isConnected();
+            } catch (IOException e) {
+              return false;
+            }
+          });
     } catch (Exception e) {
       haproxy.destroyForcibly();
       throw new IOException(e);

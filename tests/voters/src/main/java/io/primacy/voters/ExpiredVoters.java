@@ -47,11 +47,10 @@ public abstract class ExpiredVoters {
     // A new trust store ends all TLS sessions. The next ones outlast this certificate.
     certificates.issued("w", WITNESS, "-startdate", "-1d+5S", "-validity", "1");
     certificates.trustStore("trusted", Certificates.CA);
-    awaitWitness(
-        witness -> {
-          assertThat(witness.state()).isEqualTo(State.NOT_READY);
-          assertThat(witness.detail()).contains(WITNESS + " expired on ");
-        });
+    awaitWitness(witness -> {
+      assertThat(witness.state()).isEqualTo(State.NOT_READY);
+      assertThat(witness.detail()).contains(WITNESS + " expired on ");
+    });
 
     certificates.issued("w", WITNESS);
     awaitWitness(witness -> assertThat(witness.state()).isEqualTo(State.UP_TO_DATE));
@@ -78,11 +77,10 @@ public abstract class ExpiredVoters {
     certificates.issuedBy("branch", "w", WITNESS);
     certificates.trustStore("trusted", Certificates.CA);
 
-    awaitWitness(
-        witness -> {
-          assertThat(witness.state()).isEqualTo(State.NOT_READY);
-          assertThat(witness.detail()).contains("CN=branch expired on ");
-        });
+    awaitWitness(witness -> {
+      assertThat(witness.state()).isEqualTo(State.NOT_READY);
+      assertThat(witness.detail()).contains("CN=branch expired on ");
+    });
   }
 
   private void start() {

@@ -66,10 +66,9 @@ public abstract class ReturningVoters<V extends LocalVoters<?>> {
 
       await("n1 explains itself, or serves")
           .ignoreExceptionsInstanceOf(CompletionException.class)
-          .until(
-              () ->
-                  log.contains("another cluster")
-                      || LocalVoters.read(voters.voter("n1"), "x").isPresent());
+          .until(() ->
+              log.contains("another cluster")
+                  || LocalVoters.read(voters.voter("n1"), "x").isPresent());
       assertThrows(CompletionException.class, () -> LocalVoters.read(voters.voter("n1"), "x"));
       assertInstanceOf(
           WriteOutcome.Unknown.class, LocalVoters.write(voters.voter("n1"), "x", oldVersion, "n1"));

@@ -21,12 +21,11 @@ public final class SystemMessages {
 
   /** "Address already in use". */
   public static String addressInUse() {
-    return of(
-        () -> {
-          try (ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
-            new ServerSocket(taken.getLocalPort(), 1, LOOPBACK).close();
-          }
-        });
+    return of(() -> {
+      try (ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
+        new ServerSocket(taken.getLocalPort(), 1, LOOPBACK).close();
+      }
+    });
   }
 
   /** "No space left on device". Needs Linux. */

@@ -99,12 +99,10 @@ final class TckComparison {
     }
     report
         .rules()
-        .forEach(
-            (id, rule) ->
-                rule.repetitions()
-                    .forEach(
-                        why ->
-                            lines.add(report.provider() + ": " + id + " repeated because " + why)));
+        .forEach((id, rule) ->
+            rule.repetitions()
+                .forEach(
+                    why -> lines.add(report.provider() + ": " + id + " repeated because " + why)));
     return lines;
   }
 
@@ -199,18 +197,17 @@ final class TckComparison {
     Map<String, Map<String, List<String>>> reasons = new TreeMap<>();
     report
         .rules()
-        .forEach(
-            (id, rule) -> {
-              if (rule.verdict().equals("NOT_CLAIMED")) {
-                for (String reason : rule.detail().split("; ", -1)) {
-                  int last = reason.lastIndexOf(' ') + 1;
-                  reasons
-                      .computeIfAbsent(reason.substring(0, last).strip(), r -> new TreeMap<>())
-                      .computeIfAbsent(reason.substring(last), name -> new ArrayList<>())
-                      .add(id);
-                }
-              }
-            });
+        .forEach((id, rule) -> {
+          if (rule.verdict().equals("NOT_CLAIMED")) {
+            for (String reason : rule.detail().split("; ", -1)) {
+              int last = reason.lastIndexOf(' ') + 1;
+              reasons
+                  .computeIfAbsent(reason.substring(0, last).strip(), r -> new TreeMap<>())
+                  .computeIfAbsent(reason.substring(last), name -> new ArrayList<>())
+                  .add(id);
+            }
+          }
+        });
     return reasons;
   }
 
@@ -339,10 +336,9 @@ final class TckComparison {
       JsonNode json =
           Json.parse(Files.readString(file))
               .filter(node -> node.path("rules").isArray() && node.path("status").isTextual())
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          file + " is not a report of the compatibility kit. Run the kit again."));
+              .orElseThrow(() ->
+                  new IOException(
+                      file + " is not a report of the compatibility kit. Run the kit again."));
       Map<String, Rule> rules = new LinkedHashMap<>();
       for (JsonNode rule : json.path("rules")) {
         rules.put(

@@ -131,11 +131,10 @@ final class RecordRepair {
     long lease = Math.max(longestLease.toMillis(), recordedLeaseMillis);
     byte[] replacement = replacement(text, lease);
     context
-        .timer(
-            () -> {
-              resetDeadline();
-              write(replacement);
-            })
+        .timer(() -> {
+          resetDeadline();
+          write(replacement);
+        })
         .set(context.expiresAt(context.now(), lease));
   }
 
@@ -159,13 +158,12 @@ final class RecordRepair {
     long highestUsed = Math.max(version, largestValue(text, "epoch|token", maxPlausible));
     Cause cause = new Cause(Cause.REPAIR, Optional.of(by), wallMillis);
     return ElectionRecord.EMPTY
-        .with(
-            draft -> {
-              draft.epoch = highestUsed;
-              draft.recreationWaitMillis = leaseMillis;
-              draft.transitions =
-                  List.of(new Transition(highestUsed, Optional.empty(), Optional.empty(), cause));
-            })
+        .with(draft -> {
+          draft.epoch = highestUsed;
+          draft.recreationWaitMillis = leaseMillis;
+          draft.transitions =
+              List.of(new Transition(highestUsed, Optional.empty(), Optional.empty(), cause));
+        })
         .encode();
   }
 

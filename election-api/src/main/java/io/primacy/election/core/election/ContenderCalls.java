@@ -40,16 +40,15 @@ final class ContenderCalls {
    * @param result receives true if the contender returned, and false if it threw
    */
   void grant(HeldLeadership leadership, Consumer<Boolean> result) {
-    serial.execute(
-        () -> {
-          // isHeld() also checks the lease, which matters after a freeze: this thread can then run
-          // before the event loop has ended the leadership.
-          if (!leadership.isHeld() || !leadership.tryTakeGrant()) {
-            return;
-          }
-          granted = leadership;
-          reportRetryingIfOutOfMemory(callGranted(leadership), result);
-        });
+    serial.execute(() -> {
+      // isHeld() also checks the lease, which matters after a freeze: this thread can then run
+      // before the event loop has ended the leadership.
+      if (!leadership.isHeld() || !leadership.tryTakeGrant()) {
+        return;
+      }
+      granted = leadership;
+      reportRetryingIfOutOfMemory(callGranted(leadership), result);
+    });
   }
 
   private static void reportRetryingIfOutOfMemory(boolean succeeded, Consumer<Boolean> result) {
@@ -69,15 +68,14 @@ final class ContenderCalls {
    * @param onFinished runs afterwards, whether or not {@code revoked} was called
    */
   void revoke(HeldLeadership leadership, EndReason reason, Runnable onFinished) {
-    serial.execute(
-        () -> {
-          if (leadership.equals(granted)) {
-            granted = null;
-            callRevoked(leadership, reason);
-          }
-          leadership.markLastCallReturned();
-          onFinished.run();
-        });
+    serial.execute(() -> {
+      if (leadership.equals(granted)) {
+        granted = null;
+        callRevoked(leadership, reason);
+      }
+      leadership.markLastCallReturned();
+      onFinished.run();
+    });
   }
 
   /** Runs an action once the contender has returned from all calls that were submitted so far. */

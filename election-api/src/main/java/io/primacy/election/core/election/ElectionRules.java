@@ -331,10 +331,9 @@ public record ElectionRules(
         && record.transitions().stream()
             .filter(each -> !each.cause().word().equals(Cause.RECOVERY))
             .reduce((earlier, later) -> later)
-            .filter(
-                last ->
-                    (failed ? last.node().or(last::from) : last.node())
-                        .equals(Optional.of(localNode.node())))
+            .filter(last ->
+                (failed ? last.node().or(last::from) : last.node())
+                    .equals(Optional.of(localNode.node())))
             .filter(last -> last.token() <= state.leadership().epoch())
             .isPresent();
   }
@@ -557,10 +556,9 @@ public record ElectionRules(
         .findFirst()
         .filter(best -> canTakeOver(base, best, localNode))
         // During a pause, leadership passes on only if that was requested before.
-        .filter(
-            best ->
-                state.transfer().isPresent()
-                    || pausedUntil(state, base, Set.of(localNode.node(), best.node())).isEmpty());
+        .filter(best ->
+            state.transfer().isPresent()
+                || pausedUntil(state, base, Set.of(localNode.node(), best.node())).isEmpty());
   }
 
   private boolean canTakeOver(ElectionRecord base, Candidate candidate, Self localNode) {
@@ -588,10 +586,9 @@ public record ElectionRules(
     Self localNode = self.get();
     return state
         .record()
-        .filter(
-            record ->
-                record.namesAsLeader(localNode.node(), localNode.incarnation())
-                    || recordedCandidate(record, localNode).isPresent())
+        .filter(record ->
+            record.namesAsLeader(localNode.node(), localNode.incarnation())
+                || recordedCandidate(record, localNode).isPresent())
         .isEmpty();
   }
 
@@ -659,13 +656,12 @@ public record ElectionRules(
   OptionalLong pausedUntil(ElectionState state, ElectionRecord record, Set<String> nodes) {
     return nodes.stream()
         .flatMap(node -> record.directives().pausesOf(node).stream())
-        .mapToLong(
-            pause -> {
-              long until = pause.until().orElseThrow();
-              long length = MILLISECONDS.toNanos(until - pause.setAt());
-              long firstSeen = state.pauses().getOrDefault(pause, now);
-              return Math.min(MILLISECONDS.toNanos(until - wallMillis), firstSeen + length - now);
-            })
+        .mapToLong(pause -> {
+          long until = pause.until().orElseThrow();
+          long length = MILLISECONDS.toNanos(until - pause.setAt());
+          long firstSeen = state.pauses().getOrDefault(pause, now);
+          return Math.min(MILLISECONDS.toNanos(until - wallMillis), firstSeen + length - now);
+        })
         .filter(safety::isInForce)
         .map(remaining -> now + remaining)
         .max();

@@ -179,18 +179,16 @@ record ElectionState(
         seenPauses.put(directive, pauses.getOrDefault(directive, now));
       }
     }
-    return with(
-        draft -> {
-          draft.seen = true;
-          draft.version = newVersion;
-          draft.record = content;
-          draft.lastRecord =
-              content.isEmpty() || isBehindLast(content.get()) ? lastRecord : content;
-          draft.pendingWrite = pendingWriteSettled ? OptionalLong.empty() : pendingWrite;
-          draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
-          draft.leaderlessSince = leaderlessSince(content, now);
-          draft.vacancy = restartsWait(content) ? Optional.empty() : vacancy;
-        });
+    return with(draft -> {
+      draft.seen = true;
+      draft.version = newVersion;
+      draft.record = content;
+      draft.lastRecord = content.isEmpty() || isBehindLast(content.get()) ? lastRecord : content;
+      draft.pendingWrite = pendingWriteSettled ? OptionalLong.empty() : pendingWrite;
+      draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
+      draft.leaderlessSince = leaderlessSince(content, now);
+      draft.vacancy = restartsWait(content) ? Optional.empty() : vacancy;
+    });
   }
 
   /**
@@ -225,24 +223,22 @@ record ElectionState(
 
   /** Returns the state in which this process leads the epoch. */
   ElectionState leading(long epoch, long incarnation, long now) {
-    return with(
-        draft -> {
-          draft.leadership =
-              new LeadershipState(LeadershipState.Phase.LEADING, epoch, incarnation, now);
-          draft.usedEpoch = epoch;
-          draft.vacancy = Optional.empty();
-          draft.better = Optional.empty();
-          draft.answer = Optional.empty();
-        });
+    return with(draft -> {
+      draft.leadership =
+          new LeadershipState(LeadershipState.Phase.LEADING, epoch, incarnation, now);
+      draft.usedEpoch = epoch;
+      draft.vacancy = Optional.empty();
+      draft.better = Optional.empty();
+      draft.answer = Optional.empty();
+    });
   }
 
   /** Returns the state in which the leadership is {@link LeadershipState.Phase#STOPPING}. */
   ElectionState stopping(EndReason reason) {
-    return with(
-        draft -> {
-          draft.plannedEnd = Optional.of(reason);
-          draft.leadership = leadership.withPhase(LeadershipState.Phase.STOPPING);
-        });
+    return with(draft -> {
+      draft.plannedEnd = Optional.of(reason);
+      draft.leadership = leadership.withPhase(LeadershipState.Phase.STOPPING);
+    });
   }
 
   /**
@@ -250,35 +246,29 @@ record ElectionState(
    * shows the next leader.
    */
   ElectionState ended(long now) {
-    return with(
-        draft -> {
-          boolean failed = plannedEnd.equals(Optional.of(EndReason.CONTENDER_FAILED));
-          draft.leadership =
-              leadership.withPhase(
-                  failed ? LeadershipState.Phase.FAILED : LeadershipState.Phase.NONE);
-          draft.plannedEnd = Optional.empty();
-          draft.leaderlessSince = OptionalLong.of(now);
-        });
+    return with(draft -> {
+      boolean failed = plannedEnd.equals(Optional.of(EndReason.CONTENDER_FAILED));
+      draft.leadership =
+          leadership.withPhase(failed ? LeadershipState.Phase.FAILED : LeadershipState.Phase.NONE);
+      draft.plannedEnd = Optional.empty();
+      draft.leaderlessSince = OptionalLong.of(now);
+    });
   }
 
   /** Plans an orderly end of the leadership, and how to pass it on. */
   ElectionState endingWith(EndReason reason, Optional<Transfer> requested) {
-    return with(
-        draft -> {
-          draft.plannedEnd = Optional.of(reason);
-          draft.transfer = requested.isPresent() ? requested : transfer;
-        });
+    return with(draft -> {
+      draft.plannedEnd = Optional.of(reason);
+      draft.transfer = requested.isPresent() ? requested : transfer;
+    });
   }
 
   /** Marks the planned transfer as late, because user code did not stop within the drain limit. */
   ElectionState late() {
-    return with(
-        draft ->
-            draft.transfer =
-                transfer.map(
-                    t ->
-                        new Transfer(
-                            t.cause(), t.target(), t.by(), t.request(), /* late= */ true)));
+    return with(draft ->
+        draft.transfer =
+            transfer.map(
+                t -> new Transfer(t.cause(), t.target(), t.by(), t.request(), /* late= */ true)));
   }
 
   /** Marks the epoch as used, so that this process never leads it or a lower one from now on. */

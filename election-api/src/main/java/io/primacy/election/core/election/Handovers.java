@@ -51,12 +51,11 @@ final class Handovers {
       return Optional.empty();
     }
     int number = begin(HandoverRules.accept(request, timing, now), onOutcome);
-    return Optional.of(
-        () -> {
-          if (number == currentNumber) {
-            current = current.map(Handover::withFreshRecord);
-          }
-        });
+    return Optional.of(() -> {
+      if (number == currentNumber) {
+        current = current.map(Handover::withFreshRecord);
+      }
+    });
   }
 
   private int begin(Handover handover, Consumer<HandoverOutcome> onOutcome) {

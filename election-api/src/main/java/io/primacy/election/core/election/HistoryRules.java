@@ -62,15 +62,14 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
     OptionalLong lostAtMillis =
         record
             .holder()
-            .map(
-                holder ->
-                    holder.node().equals(self.node())
-                        ? self.previousLastWrite()
-                        : peers
-                            .apply(holder.node())
-                            .session()
-                            .map(session -> session.lastRenewalOf(holder.incarnation()))
-                            .orElse(OptionalLong.empty()))
+            .map(holder ->
+                holder.node().equals(self.node())
+                    ? self.previousLastWrite()
+                    : peers
+                        .apply(holder.node())
+                        .session()
+                        .map(session -> session.lastRenewalOf(holder.incarnation()))
+                        .orElse(OptionalLong.empty()))
             .orElseGet(record::leaderlessSince);
     long byWallClock =
         lostAtMillis.isPresent()

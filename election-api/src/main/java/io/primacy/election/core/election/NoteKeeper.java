@@ -133,9 +133,8 @@ final class NoteKeeper {
     Optional<Actor> operator =
         record
             .candidate(node)
-            .filter(
-                candidate ->
-                    record.notes().coolDown(node, candidate.incarnation()).equals(coolDown))
+            .filter(candidate ->
+                record.notes().coolDown(node, candidate.incarnation()).equals(coolDown))
             .flatMap(candidate -> record.notes().coolDownEndedBy(node, candidate.incarnation()));
     if (operator.isPresent()) {
       backOff.end();

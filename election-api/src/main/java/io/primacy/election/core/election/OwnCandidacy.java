@@ -58,20 +58,15 @@ final class OwnCandidacy {
   boolean revertTo(Candidate recorded) {
     Optional<Candidacy> before = effective;
     effective =
-        effective.map(
-            candidacy ->
-                candidacy.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
+        effective.map(candidacy ->
+            candidacy.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
     // With an adjustment, the record does not show what the application had chosen, so revert to
     // the last confirmed choice.
     (adjustment == null ? effective : confirmed)
-        .ifPresent(
-            old ->
-                chosen =
-                    chosen.map(
-                        candidacy ->
-                            candidacy
-                                .withPriority(old.priority())
-                                .withAttributes(old.attributes())));
+        .ifPresent(old ->
+            chosen =
+                chosen.map(candidacy ->
+                    candidacy.withPriority(old.priority()).withAttributes(old.attributes())));
     return !effective.equals(before);
   }
 }

@@ -35,14 +35,13 @@ public final class PendingOperations {
 
   /** Completes the operations that are done. */
   public void completeFinished() {
-    removeIf(
-        operation -> {
-          boolean done = operation.isDone().getAsBoolean();
-          if (done) {
-            callbacks.execute(() -> operation.stage().complete(null));
-          }
-          return done;
-        });
+    removeIf(operation -> {
+      boolean done = operation.isDone().getAsBoolean();
+      if (done) {
+        callbacks.execute(() -> operation.stage().complete(null));
+      }
+      return done;
+    });
   }
 
   /**
@@ -50,9 +49,8 @@ public final class PendingOperations {
    * because the record has no room for a candidate.
    */
   public void fail(Result wanted, String reason) {
-    removeIf(
-        operation ->
-            operation.wanted() == wanted && fail(operation, new ElectionException(reason)));
+    removeIf(operation ->
+        operation.wanted() == wanted && fail(operation, new ElectionException(reason)));
   }
 
   public void failAll(ElectionException reason) {

@@ -190,39 +190,36 @@ public final class Publisher {
         record.holder().filter(Holder::confirmed).isPresent(),
         record.epoch() > 0 ? Optional.of(new FencingToken(record.epoch())) : Optional.empty(),
         record.inPrecedence().stream()
-            .map(
-                each ->
-                    new ElectionView.Candidate(
-                        each.node(),
-                        each.incarnation(),
-                        each.priority(),
-                        each.eligible(),
-                        each.arrival(),
-                        each.attributes()))
+            .map(each ->
+                new ElectionView.Candidate(
+                    each.node(),
+                    each.incarnation(),
+                    each.priority(),
+                    each.eligible(),
+                    each.arrival(),
+                    each.attributes()))
             .toList(),
         record.directives(),
         record
             .request()
-            .map(
-                open ->
-                    new ElectionView.Request(
-                        open.id(),
-                        RecordFormat.word(open.kind()),
-                        open.target(),
-                        open.by().orElseThrow(),
-                        open.setAt())),
+            .map(open ->
+                new ElectionView.Request(
+                    open.id(),
+                    RecordFormat.word(open.kind()),
+                    open.target(),
+                    open.by().orElseThrow(),
+                    open.setAt())),
         record.transitions().stream()
             .filter(transition -> transition.token() > 0)
-            .map(
-                transition ->
-                    new ElectionView.Transition(
-                        new FencingToken(transition.token()),
-                        transition.node(),
-                        transition.from(),
-                        transition.cause().word(),
-                        transition.cause().by(),
-                        transition.cause().gapMillis(),
-                        transition.cause().wallMillis()))
+            .map(transition ->
+                new ElectionView.Transition(
+                    new FencingToken(transition.token()),
+                    transition.node(),
+                    transition.from(),
+                    transition.cause().word(),
+                    transition.cause().by(),
+                    transition.cause().gapMillis(),
+                    transition.cause().wallMillis()))
             .toList(),
         record.cleared(),
         now);

@@ -90,19 +90,18 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
 
   @Override
   public CompletionStage<Optional<Instant>> refresh() {
-    return node.callUntilClosed(
-        result ->
-            RecordUpdate.start(
-                key,
-                JobsRecord.FORMAT,
-                context,
-                // An empty update is used because, unlike a read, it is never stale.
-                present -> Optional.empty(),
-                found -> {
-                  seen = found; // Accept even a lower version: the store may have been restored.
-                  readRecovery(result);
-                },
-                error -> fail(result, error)));
+    return node.callUntilClosed(result ->
+        RecordUpdate.start(
+            key,
+            JobsRecord.FORMAT,
+            context,
+            // An empty update is used because, unlike a read, it is never stale.
+            present -> Optional.empty(),
+            found -> {
+              seen = found; // Accept even a lower version: the store may have been restored.
+              readRecovery(result);
+            },
+            error -> fail(result, error)));
   }
 
   @Override
@@ -112,17 +111,14 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     Names.requireValid("job", job);
     requireNonNull(expected, "expected");
     requireNonNull(next, "next");
-    return node.callUntilClosed(
-        result -> {
-          if (waiting.size() >= MAX_QUEUED_CHANGES) {
-            fail(
-                result,
-                new ElectionException("Too many changes of " + key + " are already queued."));
-            return;
-          }
-          waiting.add(new Change(leadership, job, expected, next, result));
-          writeNext();
-        });
+    return node.callUntilClosed(result -> {
+      if (waiting.size() >= MAX_QUEUED_CHANGES) {
+        fail(result, new ElectionException("Too many changes of " + key + " are already queued."));
+        return;
+      }
+      waiting.add(new Change(leadership, job, expected, next, result));
+      writeNext();
+    });
   }
 
   // ---- For the event loop

@@ -291,16 +291,15 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
         statuses.computeIfAbsent(claim.holder(), scope.host()::status);
       }
     }
-    statuses.forEach(
-        (holder, status) -> {
-          if (!scope.safety().isGone(status)) {
-            scope.host().closeIfExpired(holder, status);
-          }
-          if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
-            // The holder's session record was deleted, so no watch will report its expiry.
-            retryTimer.setNoLaterThan(orphan.until());
-          }
-        });
+    statuses.forEach((holder, status) -> {
+      if (!scope.safety().isGone(status)) {
+        scope.host().closeIfExpired(holder, status);
+      }
+      if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
+        // The holder's session record was deleted, so no watch will report its expiry.
+        retryTimer.setNoLaterThan(orphan.until());
+      }
+    });
     return statuses;
   }
 
@@ -395,11 +394,10 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     scope
         .window()
         .tryAcquire(decideTask, LockPace.weight(next.claims().size()))
-        .ifPresent(
-            slot ->
-                send(
-                    new Write(
-                        isUnchanged ? LockRecord.EMPTY : next, slot, /* isProbe= */ isUnchanged)));
+        .ifPresent(slot ->
+            send(
+                new Write(
+                    isUnchanged ? LockRecord.EMPTY : next, slot, /* isProbe= */ isUnchanged)));
   }
 
   private void send(Write next) {

@@ -32,9 +32,8 @@ final class LockHost {
     return session
         .self()
         .map(self -> new Holder(self.node(), self.incarnation(), self.leaseMillis()))
-        .map(
-            holder ->
-                new OwnSession(holder, session.lease(), session.guard(), session.recordVersion()));
+        .map(holder ->
+            new OwnSession(holder, session.lease(), session.guard(), session.recordVersion()));
   }
 
   /**

@@ -37,14 +37,10 @@ public final class LockInspection {
             IntStream.range(0, LockRecord.BUCKETS)
                 .mapToObj(bucket -> readBucket.apply(LockRecord.key(name, bucket))))
         .thenApply(LockInspection::claims)
-        .thenCompose(
-            claims ->
-                allAsList(
-                        claims.stream()
-                            .map(claim -> claim.holder().node())
-                            .distinct()
-                            .map(readSession))
-                    .thenApply(sessions -> view(name, claims, sessions)))
+        .thenCompose(claims ->
+            allAsList(
+                    claims.stream().map(claim -> claim.holder().node()).distinct().map(readSession))
+                .thenApply(sessions -> view(name, claims, sessions)))
         .minimalCompletionStage();
   }
 
@@ -96,9 +92,8 @@ public final class LockInspection {
       queues.computeIfAbsent(claim.key(), key -> new ArrayList<>()).add(view(claim, sessions));
     }
     List<LockSetView.Key> keys = new ArrayList<>();
-    queues.forEach(
-        (key, queue) ->
-            keys.add(new LockSetView.Key(key, queue.get(0), queue.subList(1, queue.size()))));
+    queues.forEach((key, queue) ->
+        keys.add(new LockSetView.Key(key, queue.get(0), queue.subList(1, queue.size()))));
     return new LockSetView(name, keys, sessions);
   }
 

@@ -89,13 +89,11 @@ record LockRules(
      */
     int sessionsAhead() {
       return positions.values().stream()
-          .filter(
-              position ->
-                  position instanceof QueuePosition.Behind
-                      || position instanceof QueuePosition.BucketFull)
-          .mapToInt(
-              position ->
-                  position instanceof QueuePosition.Behind behind ? behind.holders().size() : 1)
+          .filter(position ->
+              position instanceof QueuePosition.Behind
+                  || position instanceof QueuePosition.BucketFull)
+          .mapToInt(position ->
+              position instanceof QueuePosition.Behind behind ? behind.holders().size() : 1)
           .min()
           .orElse(0);
     }
@@ -130,11 +128,10 @@ record LockRules(
     positions.keySet().retainAll(wanted);
     if (!timedOut.isEmpty()) {
       Map<Long, QueuePosition> remaining = positionsOf(claims);
-      claims.removeIf(
-          claim ->
-              isOwn(claim)
-                  && timedOut.contains(claim.request())
-                  && remaining.get(claim.request()) instanceof QueuePosition.Behind);
+      claims.removeIf(claim ->
+          isOwn(claim)
+              && timedOut.contains(claim.request())
+              && remaining.get(claim.request()) instanceof QueuePosition.Behind);
     }
     append(requests, timedOut, claims, positions);
     // A missing record is first created empty, to learn a version above all earlier tokens.

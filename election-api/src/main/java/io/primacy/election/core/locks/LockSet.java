@@ -89,20 +89,18 @@ final class LockSet implements Locks {
     // The caller can complete the returned future first, for example by cancelling it. The lock
     // must then be closed here: it has no time-to-live, and would be held forever.
     CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
-    answer.whenComplete(
-        (lock, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (!result.complete(lock)) {
-            lock.ifPresent(HeldLock::close);
-          }
-        });
-    result.whenComplete(
-        (lock, failure) -> {
-          if (!answer.isDone()) {
-            scope.context().loop().execute(request::cancelIfWaiting);
-          }
-        });
+    answer.whenComplete((lock, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (!result.complete(lock)) {
+        lock.ifPresent(HeldLock::close);
+      }
+    });
+    result.whenComplete((lock, failure) -> {
+      if (!answer.isDone()) {
+        scope.context().loop().execute(request::cancelIfWaiting);
+      }
+    });
     return result;
   }
 

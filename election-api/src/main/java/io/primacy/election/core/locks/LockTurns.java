@@ -51,10 +51,8 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
       return;
     }
     LockPace.turnNanos(conflicts, roundTripNanos)
-        .ifPresent(
-            pause ->
-                pendingPauseRequests.put(
-                    bucket, new TurnRecord(bucket, NANOSECONDS.toMicros(pause))));
+        .ifPresent(pause ->
+            pendingPauseRequests.put(bucket, new TurnRecord(bucket, NANOSECONDS.toMicros(pause))));
     TurnRecord request = pendingPauseRequests.get(bucket);
     long now = context.now();
     if (request != null

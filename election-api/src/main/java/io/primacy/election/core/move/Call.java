@@ -62,14 +62,13 @@ final class Call {
       Call call = new Call(this, outcome);
       try {
         work.apply(call)
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure == null) {
-                    outcome.complete(result);
-                  } else {
-                    call.fail(cause(failure));
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              if (failure == null) {
+                outcome.complete(result);
+              } else {
+                call.fail(cause(failure));
+              }
+            });
       } catch (RuntimeException e) {
         call.fail(e);
       }
@@ -117,10 +116,9 @@ final class Call {
     if (cause instanceof VirtualMachineError error) {
       // The error may have left a backend inconsistent. Rethrowing it on the event loop ends this
       // node's leaderships.
-      limit.loop.execute(
-          () -> {
-            throw error;
-          });
+      limit.loop.execute(() -> {
+        throw error;
+      });
     }
   }
 

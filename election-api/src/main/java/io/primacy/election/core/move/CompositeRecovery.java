@@ -73,12 +73,11 @@ final class CompositeRecovery implements StoreRecovery {
             .or(() -> newRecovery.filter(recovery -> isMoveComplete.getAsBoolean()));
     return current
         .map(StoreRecovery::inspect)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    BackendException.refused(
-                        MoveMessages.whichStore(
-                            stores.describeOldStore(), stores.describeNewStore()))));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                BackendException.refused(
+                    MoveMessages.whichStore(
+                        stores.describeOldStore(), stores.describeNewStore()))));
   }
 
   @Override

@@ -81,22 +81,21 @@ public final class Mover {
   public CompletableFuture<StoreMove> inspect() {
     return translateFailure(
         readStage(/* forWriting= */ false)
-            .thenCompose(
-                stage ->
-                    switch (stage) {
-                      case UNPAIRED, PAIRED ->
-                          scan(/* latest= */ false)
-                              .thenApply(found -> view(StoreMove.Phase.PREPARING, found));
-                      case UNDER_WAY ->
-                          scan(/* latest= */ false)
-                              .thenApply(found -> view(StoreMove.Phase.MOVING, found));
-                      case ARRIVED ->
-                          completedFuture(
-                              view(
-                                  StoreMove.Phase.MOVED,
-                                  new SourceScan(Map.of(), /* destination= */ "")));
-                      default -> failedFuture(stores.refusal(stage));
-                    }));
+            .thenCompose(stage ->
+                switch (stage) {
+                  case UNPAIRED, PAIRED ->
+                      scan(/* latest= */ false)
+                          .thenApply(found -> view(StoreMove.Phase.PREPARING, found));
+                  case UNDER_WAY ->
+                      scan(/* latest= */ false)
+                          .thenApply(found -> view(StoreMove.Phase.MOVING, found));
+                  case ARRIVED ->
+                      completedFuture(
+                          view(
+                              StoreMove.Phase.MOVED,
+                              new SourceScan(Map.of(), /* destination= */ "")));
+                  default -> failedFuture(stores.refusal(stage));
+                }));
   }
 
   private StoreMove view(StoreMove.Phase phase, SourceScan scan) {
@@ -127,25 +126,22 @@ public final class Mover {
       return failedFuture(new BackendException("other processes keep changing " + StoreState.KEY));
     }
     return readStage(/* forWriting= */ true)
-        .thenCompose(
-            stage ->
-                switch (stage) {
-                  case PAIRED ->
-                      leaveOldStore(request).thenCompose(done -> runSteps(request, stepsLeft - 1));
-                  case UNDER_WAY ->
-                      moveAll(request.progress)
-                          .thenCompose(done -> runSteps(request, stepsLeft - 1));
-                  case ARRIVED -> markOldStoreLeft(request);
-                  default -> failedFuture(stores.refusal(stage));
-                });
+        .thenCompose(stage ->
+            switch (stage) {
+              case PAIRED ->
+                  leaveOldStore(request).thenCompose(done -> runSteps(request, stepsLeft - 1));
+              case UNDER_WAY ->
+                  moveAll(request.progress).thenCompose(done -> runSteps(request, stepsLeft - 1));
+              case ARRIVED -> markOldStoreLeft(request);
+              default -> failedFuture(stores.refusal(stage));
+            });
   }
 
   private CompletableFuture<Stage> readStage(boolean forWriting) {
-    return withRetries(
-        call ->
-            (forWriting ? oldStore.confirm(call) : oldStore.load(call, /* forWriting= */ false))
-                .thenCompose(read -> stores.checkOldStore(call, forWriting))
-                .thenCompose(checked -> stores.checkNewStore(call, forWriting)));
+    return withRetries(call ->
+        (forWriting ? oldStore.confirm(call) : oldStore.load(call, /* forWriting= */ false))
+            .thenCompose(read -> stores.checkOldStore(call, forWriting))
+            .thenCompose(checked -> stores.checkNewStore(call, forWriting)));
   }
 
   // ---- Up to the point of no return
@@ -159,22 +155,18 @@ public final class Mover {
     return scan(/* latest= */ true)
         .thenCompose(firstScan -> createPlaceholders(requireMovable(firstScan, force), force))
         .thenCompose(reserved -> withRetries(this::writeProbe))
-        .thenCompose(
-            probeVersion ->
-                scan(/* latest= */ true)
-                    .thenApply(
-                        secondScan ->
-                            Math.max(
-                                probeVersion,
-                                requireMovable(secondScan, force).highestCounter(oldStore.base()))))
-        .thenCompose(
-            highest ->
-                withRetries(
-                    call ->
-                        stores
-                            .reservation()
-                            .renewIfRecovered(call)
-                            .thenCompose(checked -> passPointOfNoReturn(call, highest, request))))
+        .thenCompose(probeVersion ->
+            scan(/* latest= */ true)
+                .thenApply(secondScan ->
+                    Math.max(
+                        probeVersion,
+                        requireMovable(secondScan, force).highestCounter(oldStore.base()))))
+        .thenCompose(highest ->
+            withRetries(call ->
+                stores
+                    .reservation()
+                    .renewIfRecovered(call)
+                    .thenCompose(checked -> passPointOfNoReturn(call, highest, request))))
         .exceptionallyCompose(this::ignoreRefusalIfMoveBegan);
   }
 
@@ -200,14 +192,13 @@ public final class Mover {
             stores
                 .transfer()
                 .reserve(call, key)
-                .thenApply(
-                    placeholder -> {
-                      if (placeholder.isEmpty() && !force) {
-                        throw BackendException.refused(
-                            MoveMessages.existsInNewStore(key, stores.describeNewStore()));
-                      }
-                      return Optional.empty();
-                    }));
+                .thenApply(placeholder -> {
+                  if (placeholder.isEmpty() && !force) {
+                    throw BackendException.refused(
+                        MoveMessages.existsInNewStore(key, stores.describeNewStore()));
+                  }
+                  return Optional.empty();
+                }));
   }
 
   /** Writes a probe record and returns its version, which exceeds those of all deleted records. */
@@ -235,11 +226,10 @@ public final class Mover {
             .orElseThrow(() -> BackendException.refused(MoveMessages.noTokensLeft(highest)));
     return oldStore
         .change(call, state.leaving(newStore.state(), base, request.destination))
-        .thenCompose(
-            present ->
-                stores.stage() == Stage.PAIRED && oldStore.state().ceiling() > state.ceiling()
-                    ? passPointOfNoReturn(call, highest, request)
-                    : Call.DONE);
+        .thenCompose(present ->
+            stores.stage() == Stage.PAIRED && oldStore.state().ceiling() > state.ceiling()
+                ? passPointOfNoReturn(call, highest, request)
+                : Call.DONE);
   }
 
   /*
@@ -259,15 +249,12 @@ public final class Mover {
   private CompletableFuture<?> moveAll(IntConsumer progress) {
     StoreState reserved = newStore.state();
     return listedKeys(this::closeKeyList)
-        .thenCompose(
-            listed ->
-                withRetries(this::wasNewStoreRecovered)
-                    .thenCompose(hasLostWrites -> moveRecords(listed, hasLostWrites, progress)))
+        .thenCompose(listed ->
+            withRetries(this::wasNewStoreRecovered)
+                .thenCompose(hasLostWrites -> moveRecords(listed, hasLostWrites, progress)))
         // Since the point of no return, the ceiling of the old store is the base of the new one.
-        .thenCompose(
-            moved ->
-                withRetries(
-                    call -> newStore.change(call, reserved.home(oldStore.state().ceiling()))));
+        .thenCompose(moved ->
+            withRetries(call -> newStore.change(call, reserved.home(oldStore.state().ceiling()))));
   }
 
   /*
@@ -279,11 +266,10 @@ public final class Mover {
     Step<Optional<StoredRecord>> step =
         (call, key) ->
             moveRecord(call, key, listed)
-                .thenCompose(
-                    moved ->
-                        moved.isEmpty() && hasLostWrites
-                            ? stores.transfer().copyAgain(call, key)
-                            : completedFuture(moved));
+                .thenCompose(moved ->
+                    moved.isEmpty() && hasLostWrites
+                        ? stores.transfer().copyAgain(call, key)
+                        : completedFuture(moved));
     return withRootAndStoredKeys(listed).thenCompose(all -> walk(all, progress, step));
   }
 
@@ -354,11 +340,10 @@ public final class Mover {
     return oldStore
         .raw()
         .readLatest(call, key)
-        .thenCompose(
-            found ->
-                found.isPresent() || listed.contains(key)
-                    ? stores.transfer().move(call, key, found)
-                    : completedFuture(found));
+        .thenCompose(found ->
+            found.isPresent() || listed.contains(key)
+                ? stores.transfer().move(call, key, found)
+                : completedFuture(found));
   }
 
   /*
@@ -386,12 +371,11 @@ public final class Mover {
     Step<Optional<StoredRecord>> read = latest ? oldStore.raw()::readLatest : oldStore.raw()::read;
     return listedKeys((call, list) -> read.apply(call, list).thenApply(KeyList::decode))
         .thenCompose(this::withRootAndStoredKeys)
-        .thenCompose(
-            all ->
-                walk(
-                    all,
-                    /* progress= */ count -> {},
-                    (call, key) -> read.apply(call, key).thenApply(Mover::lastContent)))
+        .thenCompose(all ->
+            walk(
+                all,
+                /* progress= */ count -> {},
+                (call, key) -> read.apply(call, key).thenApply(Mover::lastContent)))
         .thenApply(records -> new SourceScan(records, newStore.state().id()));
   }
 
@@ -409,26 +393,24 @@ public final class Mover {
     List<CompletableFuture<KeyList>> lists =
         KeyList.ALL.stream().map(list -> withRetries(call -> readList.apply(call, list))).toList();
     return CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Set<RecordKey> keys = new LinkedHashSet<>();
-              for (CompletableFuture<KeyList> list : lists) {
-                list.join().keys().forEach(text -> RawStore.parseKey(text).ifPresent(keys::add));
-              }
-              return keys;
-            });
+        .thenApply(done -> {
+          Set<RecordKey> keys = new LinkedHashSet<>();
+          for (CompletableFuture<KeyList> list : lists) {
+            list.join().keys().forEach(text -> RawStore.parseKey(text).ifPresent(keys::add));
+          }
+          return keys;
+        });
   }
 
   /** Adds the keys that are always the same, and those that the old store can list itself. */
   private CompletableFuture<List<RecordKey>> withRootAndStoredKeys(Set<RecordKey> listed) {
     return withRetries(oldStore.raw()::list)
-        .thenApply(
-            stored -> {
-              List<RecordKey> all = new ArrayList<>(listed);
-              all.addAll(References.ROOTS);
-              all.addAll(stored);
-              return all;
-            });
+        .thenApply(stored -> {
+          List<RecordKey> all = new ArrayList<>(listed);
+          all.addAll(References.ROOTS);
+          all.addAll(stored);
+          return all;
+        });
   }
 
   // ---- Attempts
@@ -455,26 +437,24 @@ public final class Mover {
         .calls()
         .withTimeoutMultipliedBy(TIMEOUTS_PER_ATTEMPT)
         .call(step)
-        .exceptionallyCompose(
-            failure -> {
-              if (attemptsLeft == 1 || Call.isRefusal(failure)) {
-                return failedFuture(failure);
-              }
-              CompletableFuture<Void> backoff = new CompletableFuture<>();
-              context
-                  .loop()
-                  .schedule(context.calls().length().dividedBy(4), () -> backoff.complete(null));
-              return backoff.thenCompose(elapsed -> withRetries(step, attemptsLeft - 1));
-            });
+        .exceptionallyCompose(failure -> {
+          if (attemptsLeft == 1 || Call.isRefusal(failure)) {
+            return failedFuture(failure);
+          }
+          CompletableFuture<Void> backoff = new CompletableFuture<>();
+          context
+              .loop()
+              .schedule(context.calls().length().dividedBy(4), () -> backoff.complete(null));
+          return backoff.thenCompose(elapsed -> withRetries(step, attemptsLeft - 1));
+        });
   }
 
   private static <T> CompletableFuture<T> translateFailure(CompletableFuture<T> work) {
-    return work.exceptionally(
-        failure -> {
-          Throwable cause = Call.cause(failure);
-          String reason = StoreFailures.reasonOf(cause);
-          throw new ElectionException(
-              Call.isRefusal(cause) ? reason : MoveMessages.interrupted(reason), cause);
-        });
+    return work.exceptionally(failure -> {
+      Throwable cause = Call.cause(failure);
+      String reason = StoreFailures.reasonOf(cause);
+      throw new ElectionException(
+          Call.isRefusal(cause) ? reason : MoveMessages.interrupted(reason), cause);
+    });
   }
 }

@@ -61,9 +61,8 @@ final class Readiness {
         && key.kind().equals(RecordKinds.SESSIONS)
         && found
             .flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
-            .filter(
-                session ->
-                    session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove())
+            .filter(session ->
+                session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove())
             .isPresent()) {
       hasUnguardedPeer = true;
     }
@@ -87,27 +86,24 @@ final class Readiness {
         .calls()
         .withTimeoutMultipliedBy(TIMEOUTS_PER_CHECK)
         .call(this::checkNewStore)
-        .thenAccept(
-            stage -> {
-              if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY && stage != Stage.ARRIVED) {
-                throw stores.refusal(stage);
-              }
-            })
-        .whenComplete(
-            (passed, failure) -> {
-              report(failure);
-              context.loop().schedule(context.backend().lease().dividedBy(2), this::check);
-            });
+        .thenAccept(stage -> {
+          if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY && stage != Stage.ARRIVED) {
+            throw stores.refusal(stage);
+          }
+        })
+        .whenComplete((passed, failure) -> {
+          report(failure);
+          context.loop().schedule(context.backend().lease().dividedBy(2), this::check);
+        });
   }
 
   private CompletableFuture<Stage> checkNewStore(Call call) {
     return stores
         .checkNewStore(call, /* forWriting= */ true)
-        .thenCompose(
-            stage ->
-                stage == Stage.PAIRED && hasUnguardedPeer
-                    ? stores.reservation().withdrawGuard(call).thenApply(done -> stage)
-                    : completedFuture(stage));
+        .thenCompose(stage ->
+            stage == Stage.PAIRED && hasUnguardedPeer
+                ? stores.reservation().withdrawGuard(call).thenApply(done -> stage)
+                : completedFuture(stage));
   }
 
   private void report(@Nullable Throwable failure) {

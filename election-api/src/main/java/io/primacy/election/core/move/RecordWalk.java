@@ -59,12 +59,11 @@ final class RecordWalk {
       visit
           .apply(key)
           .thenAcceptAsync(record -> onVisited(key, record), loop)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              result.completeExceptionally(failure);
+            }
+          });
     }
     if (inFlight == 0) {
       result.complete(found);

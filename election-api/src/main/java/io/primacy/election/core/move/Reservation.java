@@ -37,25 +37,23 @@ record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext con
     return newStore
         .reread(call)
         .thenCompose(read -> unattendedRecovery(call))
-        .thenAccept(
-            found -> {
-              if (found.isPresent()) {
-                throw refusal();
-              }
-            });
+        .thenAccept(found -> {
+          if (found.isPresent()) {
+            throw refusal();
+          }
+        });
   }
 
   /** Renews the reservation after an automatic recovery, or fails if the move had already begun. */
   CompletableFuture<Void> renewIfRecovered(Call call) {
     StoreState reserved = newStore.state();
     return unattendedRecovery(call)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? Call.DONE
-                    : oldStore
-                        .confirm(call)
-                        .thenCompose(confirmed -> renew(call, reserved, found.get())));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? Call.DONE
+                : oldStore
+                    .confirm(call)
+                    .thenCompose(confirmed -> renew(call, reserved, found.get())));
   }
 
   private CompletableFuture<Void> renew(Call call, StoreState reserved, Unattended recovery) {
@@ -67,11 +65,8 @@ record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext con
     return (reserved.id().equals(id)
             ? completedFuture(reserved)
             : newStore.change(call, reserved.withId(id)))
-        .thenCompose(
-            present ->
-                present.id().equals(id)
-                    ? eraseRecoveryRecord(call, recovery)
-                    : renewIfRecovered(call));
+        .thenCompose(present ->
+            present.id().equals(id) ? eraseRecoveryRecord(call, recovery) : renewIfRecovered(call));
   }
 
   /*
@@ -103,11 +98,10 @@ record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext con
         .raw()
         .read(call, RecoveryRecord.KEY)
         .thenApply(MoveMark::recordIn)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : recoveryInOldStore(call).thenApply(inOld -> unattended(found.get(), inOld)));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? completedFuture(Optional.empty())
+                : recoveryInOldStore(call).thenApply(inOld -> unattended(found.get(), inOld)));
   }
 
   /* A stale read would cause a false alarm, so use a plain read only if writing is denied. */
@@ -115,11 +109,10 @@ record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext con
     return oldStore
         .raw()
         .readLatest(call, RecoveryRecord.KEY)
-        .exceptionallyCompose(
-            failure ->
-                Call.isRefusal(failure)
-                    ? oldStore.raw().read(call, RecoveryRecord.KEY)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Call.isRefusal(failure)
+                ? oldStore.raw().read(call, RecoveryRecord.KEY)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static Optional<Unattended> unattended(

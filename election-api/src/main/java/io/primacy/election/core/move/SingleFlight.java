@@ -20,14 +20,13 @@ final class SingleFlight {
     if (running == candidate) {
       Call.DONE
           .thenCompose(ready -> work.get())
-          .whenComplete(
-              (result, failure) -> {
-                if (failure == null) {
-                  candidate.complete(null);
-                } else {
-                  candidate.completeExceptionally(Call.cause(failure));
-                }
-              });
+          .whenComplete((result, failure) -> {
+            if (failure == null) {
+              candidate.complete(null);
+            } else {
+              candidate.completeExceptionally(Call.cause(failure));
+            }
+          });
     }
     return running;
   }

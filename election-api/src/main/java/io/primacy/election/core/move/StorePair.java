@@ -54,18 +54,16 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
       return Call.DONE;
     }
     return hasRecords(call, oldStore.raw())
-        .thenCompose(
-            isUsed -> {
-              if (!isUsed) {
-                throw BackendException.refused(MoveMessages.oldStoreIsEmpty(describeOldStore()));
-              }
-              return forWriting
-                  ? oldStore
-                      .change(
-                          call, StoreState.inUse(context.newRandomId(), oldStore.raw().namespace()))
-                      .thenRun(() -> {})
-                  : Call.DONE;
-            });
+        .thenCompose(isUsed -> {
+          if (!isUsed) {
+            throw BackendException.refused(MoveMessages.oldStoreIsEmpty(describeOldStore()));
+          }
+          return forWriting
+              ? oldStore
+                  .change(call, StoreState.inUse(context.newRandomId(), oldStore.raw().namespace()))
+                  .thenRun(() -> {})
+              : Call.DONE;
+        });
   }
 
   /**
@@ -75,11 +73,10 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
    */
   CompletableFuture<Stage> checkNewStore(Call call, boolean forWriting) {
     return (forWriting ? newStore.confirm(call) : newStore.load(call, /* forWriting= */ false))
-        .thenCompose(
-            found ->
-                stageWith(found) == Stage.UNPAIRED
-                    ? reserve(call, forWriting)
-                    : completedFuture(stageWith(found)))
+        .thenCompose(found ->
+            stageWith(found) == Stage.UNPAIRED
+                ? reserve(call, forWriting)
+                : completedFuture(stageWith(found)))
         .thenCompose(
             stage -> checkReservation(call, stage, forWriting).thenApply(checked -> stage));
   }
@@ -96,26 +93,24 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
 
   private CompletableFuture<Stage> reserve(Call call, boolean forWriting) {
     return hasRecords(call, newStore.raw())
-        .thenCompose(
-            isUsed -> {
-              if (isUsed) {
-                // The records can also be those of a move that has begun in the meantime.
-                return newStore
-                    .load(call, forWriting)
-                    .thenApply(
-                        reloaded ->
-                            reloaded.exists() ? stageWith(reloaded) : Stage.NEW_STORE_IS_TAKEN);
-              }
-              return forWriting
-                  ? newStore
-                      .change(
-                          call,
-                          StoreState.reserved(
-                                  context.newRandomId(), oldStore.state(), describeOldStore())
-                              .withGuard(context.isNode() && newStore.canBeRecovered()))
-                      .thenApply(this::stageWith)
-                  : completedFuture(Stage.UNPAIRED);
-            });
+        .thenCompose(isUsed -> {
+          if (isUsed) {
+            // The records can also be those of a move that has begun in the meantime.
+            return newStore
+                .load(call, forWriting)
+                .thenApply(
+                    reloaded -> reloaded.exists() ? stageWith(reloaded) : Stage.NEW_STORE_IS_TAKEN);
+          }
+          return forWriting
+              ? newStore
+                  .change(
+                      call,
+                      StoreState.reserved(
+                              context.newRandomId(), oldStore.state(), describeOldStore())
+                          .withGuard(context.isNode() && newStore.canBeRecovered()))
+                  .thenApply(this::stageWith)
+              : completedFuture(Stage.UNPAIRED);
+        });
   }
 
   private Stage stageWith(StoreState nextState) {
@@ -133,8 +128,7 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
         .thenCombine(
             store.read(call, session),
             (list, ownSession) -> list.isPresent() || ownSession.isPresent())
-        .thenCompose(
-            found ->
-                found ? completedFuture(true) : store.list(call).thenApply(all -> !all.isEmpty()));
+        .thenCompose(found ->
+            found ? completedFuture(true) : store.list(call).thenApply(all -> !all.isEmpty()));
   }
 }

@@ -86,15 +86,13 @@ final class TrackedStore {
       return reread(call);
     }
     return raw.readLatest(call, StoreState.KEY)
-        .exceptionallyCompose(
-            failure ->
-                Call.isRefusal(failure) ? raw.read(call, StoreState.KEY) : failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            Call.isRefusal(failure) ? raw.read(call, StoreState.KEY) : failedFuture(failure))
         .thenApply(this::updateCachedState)
-        .thenApply(
-            read -> {
-              isConfirmed = true;
-              return read;
-            });
+        .thenApply(read -> {
+          isConfirmed = true;
+          return read;
+        });
   }
 
   boolean canBeRecovered() {
@@ -122,9 +120,8 @@ final class TrackedStore {
   CompletableFuture<StoreState> change(Call call, StoreState changed) {
     byte[] value = changed.encode();
     return raw.put(call, StoreState.KEY, changed.version(), value)
-        .thenCompose(
-            found ->
-                found.isEmpty() ? raw.put(call, StoreState.KEY, 0, value) : completedFuture(found))
+        .thenCompose(found ->
+            found.isEmpty() ? raw.put(call, StoreState.KEY, 0, value) : completedFuture(found))
         .thenApply(this::updateCachedState);
   }
 
@@ -169,18 +166,16 @@ final class TrackedStore {
       return;
     }
     context
-        .runSharedCall(
-            call ->
-                raw.read(call, StoreState.KEY)
-                    .thenApply(this::updateCachedState)
-                    .thenCompose(read -> restoreIfDeleted(call, read)))
-        .whenComplete(
-            (read, failure) -> {
-              // Retry without logging, because the core's own calls report an outage.
-              if (failure != null && !isRetryScheduled.getAndSet(true)) {
-                context.loop().schedule(context.calls().length(), this::retry);
-              }
-            });
+        .runSharedCall(call ->
+            raw.read(call, StoreState.KEY)
+                .thenApply(this::updateCachedState)
+                .thenCompose(read -> restoreIfDeleted(call, read)))
+        .whenComplete((read, failure) -> {
+          // Retry without logging, because the core's own calls report an outage.
+          if (failure != null && !isRetryScheduled.getAndSet(true)) {
+            context.loop().schedule(context.calls().length(), this::retry);
+          }
+        });
   }
 
   private void retry() {
@@ -243,18 +238,16 @@ final class TrackedStore {
   private CompletableFuture<WriteOutcome> create(
       Call call, RecordKey key, long expectedRawVersion, byte[] value, WritePurpose purpose) {
     return raw.write(call, key, expectedRawVersion, value, purpose)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof WriteOutcome.Conflict conflict) {
-                long present = RawStore.version(conflict.current());
-                boolean isFree =
-                    present == 0 || MoveMark.placeholderIn(conflict.current()).isPresent();
-                if (isFree && present != expectedRawVersion) {
-                  return create(call, key, present, value, purpose);
-                }
-              }
-              return completedFuture(outcome);
-            });
+        .thenCompose(outcome -> {
+          if (outcome instanceof WriteOutcome.Conflict conflict) {
+            long present = RawStore.version(conflict.current());
+            boolean isFree = present == 0 || MoveMark.placeholderIn(conflict.current()).isPresent();
+            if (isFree && present != expectedRawVersion) {
+              return create(call, key, present, value, purpose);
+            }
+          }
+          return completedFuture(outcome);
+        });
   }
 
   /**

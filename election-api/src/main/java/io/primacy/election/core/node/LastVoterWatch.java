@@ -40,14 +40,12 @@ final class LastVoterWatch {
     }
     backend
         .haveTooManyVotersStopped()
-        .thenAccept(
-            majorityLost ->
-                loop.execute(
-                    () -> {
-                      watchWhile(isWaiting, onMajorityLost);
-                      if (majorityLost && isWaiting.getAsBoolean()) {
-                        onMajorityLost.run();
-                      }
-                    }));
+        .thenAccept(majorityLost ->
+            loop.execute(() -> {
+              watchWhile(isWaiting, onMajorityLost);
+              if (majorityLost && isWaiting.getAsBoolean()) {
+                onMajorityLost.run();
+              }
+            }));
   }
 }

@@ -57,11 +57,10 @@ final class NodeFailure {
     }
     String message = String.valueOf(failure.getMessage());
     session.publishFailure(message);
-    callbacks.execute(
-        () -> {
-          failed.complete(failure);
-          calls.failAll(failure);
-        });
+    callbacks.execute(() -> {
+      failed.complete(failure);
+      calls.failAll(failure);
+    });
     if (lifecycle.isCloseRequested()) {
       shutdown.closeResources();
     }

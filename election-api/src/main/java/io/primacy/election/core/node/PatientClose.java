@@ -28,13 +28,12 @@ final class PatientClose {
     this.timeout = timeout;
     this.context = context;
     this.delayNoticeTimer =
-        context.timer(
-            () -> {
-              if (!isDelayed && !isStopped) {
-                isDelayed = true;
-                context.callbacks().execute(onDelay);
-              }
-            });
+        context.timer(() -> {
+          if (!isDelayed && !isStopped) {
+            isDelayed = true;
+            context.callbacks().execute(onDelay);
+          }
+        });
   }
 
   /**

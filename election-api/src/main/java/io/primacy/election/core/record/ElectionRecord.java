@@ -300,45 +300,39 @@ public record ElectionRecord(
 
   /** Returns a copy in which a candidate has claimed the election for itself. */
   public ElectionRecord claimedBy(Candidate leader, long newEpoch, Cause cause) {
-    return with(
-        draft -> {
-          draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
-          draft.setLeader(leader, newEpoch, cause, /* confirmed= */ true);
-        });
+    return with(draft -> {
+      draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
+      draft.setLeader(leader, newEpoch, cause, /* confirmed= */ true);
+    });
   }
 
   /** Returns a copy with a new leader, which still has to confirm that it leads. */
   public ElectionRecord transferredTo(
       Candidate leader, long newEpoch, Cause cause, HandoverOutcome answer) {
-    return with(
-        draft -> {
-          draft.answerOnLeaderChange(answer);
-          draft.setLeader(leader, newEpoch, cause, /* confirmed= */ false);
-          if (cause.word().equals(Cause.FAILBACK)) {
-            draft.failbacks = appendBounded(failbacks, cause.wallMillis(), Failback.MOST_MOVES);
-          }
-        });
+    return with(draft -> {
+      draft.answerOnLeaderChange(answer);
+      draft.setLeader(leader, newEpoch, cause, /* confirmed= */ false);
+      if (cause.word().equals(Cause.FAILBACK)) {
+        draft.failbacks = appendBounded(failbacks, cause.wallMillis(), Failback.MOST_MOVES);
+      }
+    });
   }
 
   /** Returns a copy in which the leader has confirmed that it leads. */
   public ElectionRecord confirmed() {
-    return with(
-        draft ->
-            draft.holder =
-                holder.map(
-                    h ->
-                        new Holder(
-                            h.node(), h.incarnation(), h.leaseMillis(), /* confirmed= */ true)));
+    return with(draft ->
+        draft.holder =
+            holder.map(h ->
+                new Holder(h.node(), h.incarnation(), h.leaseMillis(), /* confirmed= */ true)));
   }
 
   /** Returns a copy without a leader. */
   public ElectionRecord released(Cause cause) {
-    return with(
-        draft -> {
-          draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
-          draft.holder = Optional.empty();
-          draft.addTransition(new Transition(epoch, Optional.empty(), leaderName(), cause));
-        });
+    return with(draft -> {
+      draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
+      draft.holder = Optional.empty();
+      draft.addTransition(new Transition(epoch, Optional.empty(), leaderName(), cause));
+    });
   }
 
   /**
@@ -383,17 +377,16 @@ public record ElectionRecord(
   public ElectionRecord recreated(long localLeaseMillis) {
     long longest = longestLease(localLeaseMillis);
     ElectionRecord copy =
-        with(
-            draft -> {
-              draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
-              draft.holder = Optional.empty();
-              draft.recreationWaitMillis = longest;
-              // No node writes an exhausted epoch, so the value comes from another program and can
-              // be reset.
-              if (hasNoNextToken()) {
-                draft.epoch = 0;
-              }
-            });
+        with(draft -> {
+          draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
+          draft.holder = Optional.empty();
+          draft.recreationWaitMillis = longest;
+          // No node writes an exhausted epoch, so the value comes from another program and can
+          // be reset.
+          if (hasNoNextToken()) {
+            draft.epoch = 0;
+          }
+        });
     // Unknown content that leaves no room for a leader cannot come from a node either, so it is
     // dropped.
     return copy.isBlocked() ? copy.with(draft -> draft.unknown = UnknownContent.NONE) : copy;
@@ -413,11 +406,10 @@ public record ElectionRecord(
     Directives rest = directives.without(note.kind(), note.node());
     return rest.equals(directives)
         ? this
-        : with(
-            draft -> {
-              draft.directives = rest;
-              draft.cleared = appendBounded(cleared, note, MAX_CLEARED);
-            });
+        : with(draft -> {
+          draft.directives = rest;
+          draft.cleared = appendBounded(cleared, note, MAX_CLEARED);
+        });
   }
 
   public ElectionRecord withNotes(Notes changed) {
@@ -518,15 +510,14 @@ public record ElectionRecord(
    */
   boolean isBlocked() {
     ElectionRecord permanent =
-        with(
-            draft -> {
-              draft.candidates = holder.isPresent() ? List.of() : candidates;
-              draft.holder = Optional.empty();
-              draft.directives = Directives.NONE;
-              draft.cleared = List.of();
-              draft.request = Optional.empty();
-              draft.transitions = List.of();
-            });
+        with(draft -> {
+          draft.candidates = holder.isPresent() ? List.of() : candidates;
+          draft.holder = Optional.empty();
+          draft.directives = Directives.NONE;
+          draft.cleared = List.of();
+          draft.request = Optional.empty();
+          draft.transitions = List.of();
+        });
     return hasNoNextToken() || permanent.encode().length > StoredRecord.MAX_BYTES - CLAIM_BYTES;
   }
 
@@ -628,9 +619,8 @@ public record ElectionRecord(
     }
 
     private void answer(HandoverOutcome outcome) {
-      request.ifPresent(
-          pending ->
-              answers = appendBounded(answers, new Answer(pending.id(), outcome), MAX_ANSWERS));
+      request.ifPresent(pending ->
+          answers = appendBounded(answers, new Answer(pending.id(), outcome), MAX_ANSWERS));
       request = Optional.empty();
     }
 

@@ -83,19 +83,18 @@ public final class ElectionText {
       return Map.of(); // The forgotten lines could name any operator.
     }
     Map<Actor, Set<String>> found = new HashMap<>();
-    authors.forEach(
-        (text, certificates) -> {
-          try {
-            Line line = Line.parse(text);
-            if (line.values().containsKey("by")) {
-              found
-                  .computeIfAbsent(actor(new LineReader(line)), by -> new HashSet<>())
-                  .addAll(certificates);
-            }
-          } catch (UnreadableRecordException e) {
-            // Skip the line, because it cannot belong to a readable record.
-          }
-        });
+    authors.forEach((text, certificates) -> {
+      try {
+        Line line = Line.parse(text);
+        if (line.values().containsKey("by")) {
+          found
+              .computeIfAbsent(actor(new LineReader(line)), by -> new HashSet<>())
+              .addAll(certificates);
+        }
+      } catch (UnreadableRecordException e) {
+        // Skip the line, because it cannot belong to a readable record.
+      }
+    });
     found.values().removeIf(certificates -> certificates.size() != 1);
     return found.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().iterator().next()));

@@ -65,11 +65,10 @@ public final class FailureNotes {
     }
     List<Line> kept =
         record.inPrecedence().stream()
-            .map(
-                each ->
-                    each.node().equals(node) && each.incarnation() == incarnation
-                        ? localFailure.map(failure -> encode(each, failure))
-                        : find(notes, each))
+            .map(each ->
+                each.node().equals(node) && each.incarnation() == incarnation
+                    ? localFailure.map(failure -> encode(each, failure))
+                    : find(notes, each))
             .flatMap(Optional::stream)
             .limit(MAX_FAILURES)
             .toList();

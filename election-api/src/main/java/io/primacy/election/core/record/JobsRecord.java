@@ -75,11 +75,10 @@ public record JobsRecord(
           .filter(each -> !kept.contains(each.getKey()))
           .min(Comparator.comparingLong(each -> each.getValue().settledAt()))
           .map(Map.Entry::getKey)
-          .ifPresent(
-              oldest -> {
-                newLines.remove(oldest);
-                newRuns.remove(oldest);
-              });
+          .ifPresent(oldest -> {
+            newLines.remove(oldest);
+            newRuns.remove(oldest);
+          });
     }
     newLines.put(job, encodeRun(job, run));
     newRuns.put(job, run);

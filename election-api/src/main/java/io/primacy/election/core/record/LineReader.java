@@ -32,13 +32,12 @@ public final class LineReader {
   Map<String, String> getAll(String prefix) {
     Map<String, String> found = new HashMap<>();
     line.values()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(prefix)) {
-                found.put(key.substring(prefix.length()), value);
-                unreadValues.remove(key);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(prefix)) {
+            found.put(key.substring(prefix.length()), value);
+            unreadValues.remove(key);
+          }
+        });
     return found;
   }
 
@@ -69,9 +68,8 @@ public final class LineReader {
 
   public String requiredName(String key) throws UnreadableRecordException {
     return name(key)
-        .orElseThrow(
-            () ->
-                new UnreadableRecordException("line '" + line.word() + "' has no name for " + key));
+        .orElseThrow(() ->
+            new UnreadableRecordException("line '" + line.word() + "' has no name for " + key));
   }
 
   public long number(String key) throws UnreadableRecordException {

@@ -69,11 +69,10 @@ public record Notes(List<Line> lines) {
 
   public Optional<WorkState> work(long epoch) {
     return find(WORK, epoch)
-        .flatMap(
-            line ->
-                Stream.of(WorkState.values())
-                    .filter(state -> hasValue(line, "state", RecordFormat.word(state)))
-                    .findFirst());
+        .flatMap(line ->
+            Stream.of(WorkState.values())
+                .filter(state -> hasValue(line, "state", RecordFormat.word(state)))
+                .findFirst());
   }
 
   public Notes withWork(long epoch, Optional<WorkState> work) {
@@ -90,16 +89,15 @@ public record Notes(List<Line> lines) {
 
   public Notes withPolicy(long epoch, Optional<Failback> policy) {
     Optional<Line> wanted =
-        policy.map(
-            failback ->
-                line(
-                    POLICY,
-                    TOKEN,
-                    epoch,
-                    "hold-off",
-                    failback.holdOff().toMillis() + Line.MILLIS_SUFFIX,
-                    "moves-per-hour",
-                    failback.movesPerHour()));
+        policy.map(failback ->
+            line(
+                POLICY,
+                TOKEN,
+                epoch,
+                "hold-off",
+                failback.holdOff().toMillis() + Line.MILLIS_SUFFIX,
+                "moves-per-hour",
+                failback.movesPerHour()));
     return wanted.filter(lines::contains).isPresent() ? this : replace(POLICY, wanted);
   }
 
@@ -194,18 +192,17 @@ public record Notes(List<Line> lines) {
     }
     return replace(
         line -> isCoolDown(line, node, incarnation),
-        wanted.map(
-            coolDown ->
-                line(
-                    COOL_DOWN,
-                    "node",
-                    node,
-                    "incarnation",
-                    incarnation,
-                    "cause",
-                    coolDown.afterFailure() ? FAILURE : "step-down",
-                    "until",
-                    coolDown.until())));
+        wanted.map(coolDown ->
+            line(
+                COOL_DOWN,
+                "node",
+                node,
+                "incarnation",
+                incarnation,
+                "cause",
+                coolDown.afterFailure() ? FAILURE : "step-down",
+                "until",
+                coolDown.until())));
   }
 
   /** Returns the operator who has asked the node to end its cool-down. */
@@ -220,12 +217,11 @@ public record Notes(List<Line> lines) {
   public Notes withCoolDownEnded(String node, Actor by) {
     return new Notes(
         lines.stream()
-            .map(
-                line ->
-                    Set.of(COOL_DOWN, FailureNotes.FAILURE).contains(line.word())
-                            && hasValue(line, "node", node)
-                        ? withActor(line, by)
-                        : line)
+            .map(line ->
+                Set.of(COOL_DOWN, FailureNotes.FAILURE).contains(line.word())
+                        && hasValue(line, "node", node)
+                    ? withActor(line, by)
+                    : line)
             .toList());
   }
 

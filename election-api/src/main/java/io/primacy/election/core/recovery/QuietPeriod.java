@@ -39,12 +39,11 @@ final class QuietPeriod {
       renewingSessions.clear();
       startNanos = now;
     } else if (!latest.equals(renewals)) {
-      latest.forEach(
-          (path, write) -> {
-            if (!write.equals(renewals.get(path))) {
-              renewingSessions.add(path);
-            }
-          });
+      latest.forEach((path, write) -> {
+        if (!write.equals(renewals.get(path))) {
+          renewingSessions.add(path);
+        }
+      });
       startNanos = now;
     }
     recoveryId = currentId;

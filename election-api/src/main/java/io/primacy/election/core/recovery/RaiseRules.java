@@ -63,11 +63,10 @@ public record RaiseRules(
   public Map<String, Long> hiddenLosses(Map<String, Long> remembered) {
     Map<String, Long> lost = new TreeMap<>(remembered);
     lost.entrySet()
-        .removeIf(
-            each ->
-                sinceLastRecovery()
-                    .filter(raise -> wasMissingAtRaise(raise, each.getKey(), each.getValue()))
-                    .isEmpty());
+        .removeIf(each ->
+            sinceLastRecovery()
+                .filter(raise -> wasMissingAtRaise(raise, each.getKey(), each.getValue()))
+                .isEmpty());
     return lost;
   }
 

@@ -88,16 +88,13 @@ public record SuspectRecords(
 
   private static SortedMap<String, StoreState> states(Map<String, StoredRecord> records) {
     SortedMap<String, StoreState> found = new TreeMap<>();
-    records.forEach(
-        (path, record) -> {
-          if (path.equals(namespaceOf(path) + "/" + StoreState.KEY)) {
-            decode(record.value(), bytes -> StoreState.decode(record))
-                .map(
-                    state ->
-                        MoveRules.guardedOnlyIfUnused(state, namespaceOf(path), records.keySet()))
-                .ifPresent(state -> found.put(namespaceOf(path), state));
-          }
-        });
+    records.forEach((path, record) -> {
+      if (path.equals(namespaceOf(path) + "/" + StoreState.KEY)) {
+        decode(record.value(), bytes -> StoreState.decode(record))
+            .map(state -> MoveRules.guardedOnlyIfUnused(state, namespaceOf(path), records.keySet()))
+            .ifPresent(state -> found.put(namespaceOf(path), state));
+      }
+    });
     return found;
   }
 
@@ -127,16 +124,15 @@ public record SuspectRecords(
       RecordFormat.Decoder<T> decoder,
       Map<String, T> cached) {
     SortedMap<String, T> found = new TreeMap<>();
-    records.forEach(
-        (path, record) -> {
-          if (isOfKind(path, kind)) {
-            Optional<T> content =
-                record.equals(stored.get(path))
-                    ? Optional.ofNullable(cached.get(path))
-                    : decode(record.value(), decoder);
-            content.ifPresent(each -> found.put(path, each));
-          }
-        });
+    records.forEach((path, record) -> {
+      if (isOfKind(path, kind)) {
+        Optional<T> content =
+            record.equals(stored.get(path))
+                ? Optional.ofNullable(cached.get(path))
+                : decode(record.value(), decoder);
+        content.ifPresent(each -> found.put(path, each));
+      }
+    });
     return found;
   }
 
@@ -179,12 +175,11 @@ public record SuspectRecords(
    */
   public Map<String, String> renewals() {
     Map<String, String> last = new TreeMap<>();
-    sessions.forEach(
-        (path, session) -> {
-          if (session.open()) {
-            last.put(path, session.run() + " " + session.sequence());
-          }
-        });
+    sessions.forEach((path, session) -> {
+      if (session.open()) {
+        last.put(path, session.run() + " " + session.sequence());
+      }
+    });
     return last;
   }
 

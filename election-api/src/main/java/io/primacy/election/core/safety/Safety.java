@@ -48,10 +48,9 @@ public class Safety {
   public boolean isGone(Optional<SessionRecord> session, long incarnation) {
     return session
         .filter(found -> found.firstIncarnation() <= incarnation)
-        .filter(
-            found ->
-                found.incarnation() > incarnation
-                    || (found.incarnation() == incarnation && !found.open()))
+        .filter(found ->
+            found.incarnation() > incarnation
+                || (found.incarnation() == incarnation && !found.open()))
         .isPresent();
   }
 

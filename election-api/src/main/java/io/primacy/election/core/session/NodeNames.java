@@ -131,12 +131,11 @@ final class NodeNames {
   private void finish(int number) {
     searching = false;
     stopWatching();
-    names.forEach(
-        (other, name) -> {
-          if (other != number && name.mayBeAbandoned()) {
-            skipped.add(new SkippedSession(key(other), name.session(), context));
-          }
-        });
+    names.forEach((other, name) -> {
+      if (other != number && name.mayBeAbandoned()) {
+        skipped.add(new SkippedSession(key(other), name.session(), context));
+      }
+    });
     onNameFound.accept(key(number).name(), requireNonNull(names.get(number)).session());
   }
 

@@ -396,13 +396,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   private void read() {
     reading = true;
-    record.readAgain(
-        () -> {
-          reading = false;
-          mustRead = false;
-          readDue = context.now() + readPause();
-          advance();
-        });
+    record.readAgain(() -> {
+      reading = false;
+      mustRead = false;
+      readDue = context.now() + readPause();
+      advance();
+    });
   }
 
   /**

@@ -70,16 +70,15 @@ final class SessionLease {
     if (lease == null || !lease.holds()) {
       return Optional.empty();
     }
-    return open.map(
-        session ->
-            new Self(
-                node,
-                session.incarnation(),
-                session.firstIncarnation(),
-                openedAtNanos,
-                context.safety().recordedMillis(context.leaseMillis(), writes.latestLeaseMillis()),
-                previousLastWrite,
-                minOwnIncarnation));
+    return open.map(session ->
+        new Self(
+            node,
+            session.incarnation(),
+            session.firstIncarnation(),
+            openedAtNanos,
+            context.safety().recordedMillis(context.leaseMillis(), writes.latestLeaseMillis()),
+            previousLastWrite,
+            minOwnIncarnation));
   }
 
   /** Remembers when the previous session was last written, before a new session replaces it. */

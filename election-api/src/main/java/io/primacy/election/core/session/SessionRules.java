@@ -244,10 +244,9 @@ record SessionRules(
     return confirmed
         .filter(session -> session.incarnation() > before.lostIncarnation())
         .<Finding>map(Finding.Confirmed::new)
-        .orElseGet(
-            () ->
-                new Finding.NoSession(
-                    OtherProcess.update(before.other(), content, run, changed, outageNanos, now)));
+        .orElseGet(() ->
+            new Finding.NoSession(
+                OtherProcess.update(before.other(), content, run, changed, outageNanos, now)));
   }
 
   /**

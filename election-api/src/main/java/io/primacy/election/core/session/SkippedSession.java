@@ -36,21 +36,20 @@ final class SkippedSession {
     this.seen = seen;
     this.context = context;
     this.timer =
-        context.timer(
-            () ->
-                context
-                    .store()
-                    .read(
-                        key,
-                        /* urgent= */ false,
-                        answer -> {
-                          // A null answer means that the read has failed.
-                          if (answer == null) {
-                            scheduleCheckAfterLease(context.now());
-                          } else {
-                            answer.ifPresent(this::handleRead);
-                          }
-                        }));
+        context.timer(() ->
+            context
+                .store()
+                .read(
+                    key,
+                    /* urgent= */ false,
+                    answer -> {
+                      // A null answer means that the read has failed.
+                      if (answer == null) {
+                        scheduleCheckAfterLease(context.now());
+                      } else {
+                        answer.ifPresent(this::handleRead);
+                      }
+                    }));
     scheduleCheckAfterLease(seen.versionSince());
   }
 

@@ -55,9 +55,8 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
    */
   Sweep withScan(Map<String, StoredRecord> ring, Safety safety, Timing timing, long now) {
     Map<String, Watched> seen = new HashMap<>();
-    ring.forEach(
-        (path, stored) ->
-            observe(path, stored, safety, now).ifPresent(each -> seen.put(path, each)));
+    ring.forEach((path, stored) ->
+        observe(path, stored, safety, now).ifPresent(each -> seen.put(path, each)));
     List<Watched> due = new ArrayList<>();
     int scanned = 0;
     for (String path : ring.keySet()) {
@@ -89,13 +88,12 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
         .decoder()
         .tryDecode(stored.value())
         .filter(SessionRecord::open)
-        .map(
-            session ->
-                new Watched(
-                    path,
-                    stored,
-                    session,
-                    now,
-                    before != null && before.session.run().equals(session.run())));
+        .map(session ->
+            new Watched(
+                path,
+                stored,
+                session,
+                now,
+                before != null && before.session.run().equals(session.run())));
   }
 }

@@ -88,26 +88,23 @@ final class Assignment {
       boolean rebalance) {
     Map<String, String> owners = new HashMap<>();
     Map<String, String> standbys = new HashMap<>();
-    before.forEach(
-        (shard, place) -> {
-          boolean takenOver = failed.contains(place.owner()) && place.standby().isPresent();
-          owners.put(shard, takenOver ? place.standby().get() : place.owner());
-          place.standby().ifPresent(standby -> standbys.put(shard, standby));
-        });
+    before.forEach((shard, place) -> {
+      boolean takenOver = failed.contains(place.owner()) && place.standby().isPresent();
+      owners.put(shard, takenOver ? place.standby().get() : place.owner());
+      place.standby().ifPresent(standby -> standbys.put(shard, standby));
+    });
     Assignment rule = new Assignment(members, weights);
     Map<String, String> newOwners = rule.assignOwners(owners, rebalance);
-    before.forEach(
-        (shard, place) -> {
-          if (place.standby().equals(Optional.ofNullable(newOwners.get(shard)))) {
-            // Owner and standby swap roles, so no third node is involved.
-            standbys.put(shard, place.owner());
-          }
-        });
+    before.forEach((shard, place) -> {
+      if (place.standby().equals(Optional.ofNullable(newOwners.get(shard)))) {
+        // Owner and standby swap roles, so no third node is involved.
+        standbys.put(shard, place.owner());
+      }
+    });
     Map<String, String> newStandbys = rule.assignStandbys(newOwners, standbys);
     Map<String, Place> places = new TreeMap<>();
-    newOwners.forEach(
-        (shard, owner) ->
-            places.put(shard, new Place(owner, Optional.ofNullable(newStandbys.get(shard)))));
+    newOwners.forEach((shard, owner) ->
+        places.put(shard, new Place(owner, Optional.ofNullable(newStandbys.get(shard)))));
     return places;
   }
 
@@ -123,14 +120,13 @@ final class Assignment {
     Assignment rule = new Assignment(members, weights);
     Map<String, Place> prepared = new TreeMap<>(before);
     assign(members, weights, before, failed, /* rebalance= */ true)
-        .forEach(
-            (shard, next) ->
-                prepared.computeIfPresent(
-                    shard,
-                    (same, place) ->
-                        rule.canStandBy(next.owner(), place.owner())
-                            ? new Place(place.owner(), Optional.of(next.owner()))
-                            : place));
+        .forEach((shard, next) ->
+            prepared.computeIfPresent(
+                shard,
+                (same, place) ->
+                    rule.canStandBy(next.owner(), place.owner())
+                        ? new Place(place.owner(), Optional.of(next.owner()))
+                        : place));
     return prepared;
   }
 
@@ -140,13 +136,12 @@ final class Assignment {
    */
   static Map<String, Place> withUnhealthyStandbys(Map<String, Place> places, Set<String> avoided) {
     Map<String, Place> result = new TreeMap<>(places);
-    result.replaceAll(
-        (shard, place) ->
-            place.standby().isPresent()
-                ? place
-                : new Place(
-                    place.owner(),
-                    avoided.stream().min((one, other) -> compareHashes(shard, one, shard, other))));
+    result.replaceAll((shard, place) ->
+        place.standby().isPresent()
+            ? place
+            : new Place(
+                place.owner(),
+                avoided.stream().min((one, other) -> compareHashes(shard, one, shard, other))));
     return result;
   }
 
@@ -157,12 +152,11 @@ final class Assignment {
     if (members.isEmpty()) {
       return owners;
     }
-    before.forEach(
-        (shard, node) -> {
-          if (members.containsKey(node) && weights.containsKey(shard)) {
-            owners.put(shard, node);
-          }
-        });
+    before.forEach((shard, node) -> {
+      if (members.containsKey(node) && weights.containsKey(shard)) {
+        owners.put(shard, node);
+      }
+    });
     Map<String, Long> loads = loads(owners);
     List<String> unowned = weights.keySet().stream().filter(s -> !owners.containsKey(s)).toList();
     assignToLeastLoaded(unowned, loads, owners);

@@ -30,11 +30,9 @@ public final class GroupInspection {
   public static CompletionStage<ShardGroupView> inspect(
       Operations operations, ShardPlan plan, LongSupplier wallMillis) {
     return readAll(plan.elections(), operations::election)
-        .thenCompose(
-            elections ->
-                readAll(nodes(elections.values()), operations::node)
-                    .thenApply(
-                        sessions -> plan.compare(elections, sessions, wallMillis.getAsLong())));
+        .thenCompose(elections ->
+            readAll(nodes(elections.values()), operations::node)
+                .thenApply(sessions -> plan.compare(elections, sessions, wallMillis.getAsLong())));
   }
 
   /**
@@ -71,12 +69,11 @@ public final class GroupInspection {
     Map<String, CompletableFuture<T>> reads = new TreeMap<>();
     names.forEach(name -> reads.put(name, read.apply(name).toCompletableFuture()));
     return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<String, T> results = new TreeMap<>();
-              reads.forEach((name, result) -> results.put(name, result.join()));
-              return results;
-            });
+        .thenApply(done -> {
+          Map<String, T> results = new TreeMap<>();
+          reads.forEach((name, result) -> results.put(name, result.join()));
+          return results;
+        });
   }
 
   private static Set<String> nodes(Collection<ElectionView> elections) {

@@ -79,14 +79,13 @@ final class Membership {
     CompletionStage<Void> recorded =
         campaign(election, Candidacy.plain().withAttributes(attributes), planner);
     refused = recorded.toCompletableFuture().isCompletedExceptionally();
-    recorded.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            joined.complete(null);
-          } else {
-            joined.completeExceptionally(failure);
-          }
-        });
+    recorded.whenComplete((done, failure) -> {
+      if (failure == null) {
+        joined.complete(null);
+      } else {
+        joined.completeExceptionally(failure);
+      }
+    });
   }
 
   /** Joins an election. The result fails if the application itself is already a candidate there. */
@@ -187,10 +186,9 @@ final class Membership {
   boolean hasSuccessors() {
     String self = context.node();
     return view()
-        .filter(
-            view ->
-                view.candidates().stream()
-                    .anyMatch(other -> !other.node().equals(self) && view.mayLead(other)))
+        .filter(view ->
+            view.candidates().stream()
+                .anyMatch(other -> !other.node().equals(self) && view.mayLead(other)))
         .isPresent();
   }
 

@@ -59,12 +59,11 @@ final class OwnedShards {
   /** Returns the names of the shards that this node holds at this moment. */
   Set<String> heldNames() {
     Set<String> names = new TreeSet<>();
-    byName.forEach(
-        (shard, held) -> {
-          if (held.isHeld()) {
-            names.add(shard);
-          }
-        });
+    byName.forEach((shard, held) -> {
+      if (held.isHeld()) {
+        names.add(shard);
+      }
+    });
     return names;
   }
 
@@ -77,11 +76,10 @@ final class OwnedShards {
   /** Queues a call of all listeners. Changes in quick succession share one notification. */
   private void notifyListeners() {
     if (!notificationQueued.getAndSet(true)) {
-      listenerExecutor.execute(
-          () -> {
-            notificationQueued.set(false);
-            listeners.forEach(this::notifyListener);
-          });
+      listenerExecutor.execute(() -> {
+        notificationQueued.set(false);
+        listeners.forEach(this::notifyListener);
+      });
     }
   }
 

@@ -65,25 +65,21 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> unkno
   byte[] encode() {
     Map<String, Map<String, List<String>>> shards = new TreeMap<>();
     new TreeMap<>(places)
-        .forEach(
-            (shard, place) ->
-                shards
-                    .computeIfAbsent(place.owner(), owner -> new TreeMap<>())
-                    .computeIfAbsent(
-                        place.standby().orElse(NO_STANDBY), standby -> new ArrayList<>())
-                    .add(shard));
+        .forEach((shard, place) ->
+            shards
+                .computeIfAbsent(place.owner(), owner -> new TreeMap<>())
+                .computeIfAbsent(place.standby().orElse(NO_STANDBY), standby -> new ArrayList<>())
+                .add(shard));
     StringBuilder text = new StringBuilder(FORMAT).append('\n');
     text.append(PLAN).append("epoch=").append(epoch);
     if (count > 0) {
       text.append(" shards=").append(count);
     }
-    shards.forEach(
-        (owner, byStandby) -> {
-          text.append('\n').append(OWNER).append(owner);
-          byStandby.forEach(
-              (standby, names) ->
-                  text.append(' ').append(standby).append('=').append(String.join(",", names)));
-        });
+    shards.forEach((owner, byStandby) -> {
+      text.append('\n').append(OWNER).append(owner);
+      byStandby.forEach((standby, names) ->
+          text.append(' ').append(standby).append('=').append(String.join(",", names)));
+    });
     unknownLines.forEach(line -> text.append('\n').append(line));
     return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
   }

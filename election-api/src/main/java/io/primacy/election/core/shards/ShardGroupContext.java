@@ -148,30 +148,28 @@ public final class ShardGroupContext implements GroupContext {
     public void write(long expectedVersion, byte[] newContent) {
       context
           .loop()
-          .execute(
-              () -> {
-                if (record.isWriting()) {
-                  return; // The listener is called when the pending write finishes.
-                }
-                if (context.now() - record.readyAt() < 0) {
-                  // Writes are backing off, so this write is dropped and the listener decides again
-                  // later.
-                  retry.set(record.readyAt());
-                } else {
-                  record.write(expectedVersion, newContent);
-                }
-              });
+          .execute(() -> {
+            if (record.isWriting()) {
+              return; // The listener is called when the pending write finishes.
+            }
+            if (context.now() - record.readyAt() < 0) {
+              // Writes are backing off, so this write is dropped and the listener decides again
+              // later.
+              retry.set(record.readyAt());
+            } else {
+              record.write(expectedVersion, newContent);
+            }
+          });
     }
 
     @Override
     public void close() {
       context
           .loop()
-          .execute(
-              () -> {
-                record.close();
-                retry.set(Timer.NEVER);
-              });
+          .execute(() -> {
+            record.close();
+            retry.set(Timer.NEVER);
+          });
     }
 
     @Override

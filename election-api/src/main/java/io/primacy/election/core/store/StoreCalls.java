@@ -65,10 +65,9 @@ final class StoreCalls {
     if (urgent || unansweredCount < MAX_IN_FLIGHT) {
       send(call);
     } else if (waiting.size() >= MAX_WAITING) {
-      loop.execute(
-          () ->
-              callback.accept(
-                  null, BackendException.refused(MAX_WAITING + " calls are already queued")));
+      loop.execute(() ->
+          callback.accept(
+              null, BackendException.refused(MAX_WAITING + " calls are already queued")));
     } else {
       waiting.add(call);
     }

@@ -95,14 +95,13 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
         .filter(known -> found.isEmpty() || found.contains(known))
         .or(() -> found.stream().filter(network::isLocal).findFirst())
         .or(() -> found.stream().findFirst())
-        .orElseThrow(
-            () ->
-                new UnknownHostException(
-                    "its name "
-                        + host
-                        + " has no address. Wait for DNS, or correct the setting members or"
-                        + " bind. On Kubernetes, the headless Service needs"
-                        + " publishNotReadyAddresses: true"));
+        .orElseThrow(() ->
+            new UnknownHostException(
+                "its name "
+                    + host
+                    + " has no address. Wait for DNS, or correct the setting members or"
+                    + " bind. On Kubernetes, the headless Service needs"
+                    + " publishNotReadyAddresses: true"));
   }
 
   private static Optional<InetAddress> sourceAddressForPeers(

@@ -152,12 +152,11 @@ public final class VoterSettings {
   /** Declares a setting for a duration between 100 ms and 5 minutes. */
   public static Setting<Duration> timeout(String name, String meaning) {
     return Setting.duration(name, meaning)
-        .checked(
-            timeout -> {
-              if (timeout.toMillis() < 100 || timeout.compareTo(Duration.ofMinutes(5)) > 0) {
-                throw new IllegalArgumentException("write 100ms to 5m");
-              }
-            });
+        .checked(timeout -> {
+          if (timeout.toMillis() < 100 || timeout.compareTo(Duration.ofMinutes(5)) > 0) {
+            throw new IllegalArgumentException("write 100ms to 5m");
+          }
+        });
   }
 
   /** Clamps a duration to a range. */

@@ -104,18 +104,15 @@ class HandoverRulesTest {
             "what an operator has paused or drained", pause,
             "that the next leader has not confirmed", confirmation,
             "that the time is over", limit);
-    ignored.forEach(
-        (what, change) ->
-            assertThrows(
-                AssertionError.class,
-                () ->
-                    WORLDS.forEach(
-                        world -> {
-                          World wrong = change.apply(world);
-                          judge(
-                              world, rules(wrong.lastSign()).next(wrong.handover(), wrong.state()));
-                        }),
-                what));
+    ignored.forEach((what, change) ->
+        assertThrows(
+            AssertionError.class,
+            () ->
+                WORLDS.forEach(world -> {
+                  World wrong = change.apply(world);
+                  judge(world, rules(wrong.lastSign()).next(wrong.handover(), wrong.state()));
+                }),
+            what));
   }
 
   private static Directives none() {
@@ -308,14 +305,13 @@ class HandoverRulesTest {
   }
 
   private static ElectionState state(Optional<ElectionRecord> record, Phase phase) {
-    return ElectionState.INITIAL.with(
-        draft -> {
-          draft.seen = true;
-          draft.version = 40;
-          draft.record = record;
-          draft.leadership =
-              phase == Phase.NONE ? LeadershipState.NONE : new LeadershipState(phase, 1, 5, 0);
-        });
+    return ElectionState.INITIAL.with(draft -> {
+      draft.seen = true;
+      draft.version = 40;
+      draft.record = record;
+      draft.leadership =
+          phase == Phase.NONE ? LeadershipState.NONE : new LeadershipState(phase, 1, 5, 0);
+    });
   }
 
   private static Cause cause(String word) {

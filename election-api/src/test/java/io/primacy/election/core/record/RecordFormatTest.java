@@ -52,57 +52,56 @@ class RecordFormatTest {
 
   private static final Actor BOB = new Actor("bob", "disk");
   private static final ElectionRecord RECORD =
-      ElectionRecord.EMPTY.with(
-          draft -> {
-            draft.epoch = 7;
-            draft.holder = Optional.of(new Holder("n1", 41, 10_000));
-            draft.candidates =
+      ElectionRecord.EMPTY.with(draft -> {
+        draft.epoch = 7;
+        draft.holder = Optional.of(new Holder("n1", 41, 10_000));
+        draft.candidates =
+            List.of(
+                new Candidate("n1", 41, 10_000, 0, true, 1, Map.of("zone", "eu west/1")),
+                new Candidate("n2", 12, 10_000, 5, false, 2, Map.of()));
+        draft.directives =
+            new Directives(
                 List.of(
-                    new Candidate("n1", 41, 10_000, 0, true, 1, Map.of("zone", "eu west/1")),
-                    new Candidate("n2", 12, 10_000, 5, false, 2, Map.of()));
-            draft.directives =
-                new Directives(
-                    List.of(
-                        Directive.pause(
-                            Optional.empty(),
-                            Duration.ofMinutes(1),
-                            new Actor("alice@db1", "patch day"),
-                            1_700_000_000_000L),
-                        Directive.priority("n2", -7, new Actor("bob", "slow disk"), 1),
-                        Directive.prefer("n1", new Actor("bob", "big"), 2),
-                        Directive.drain("n2", BOB, 3)));
-            draft.cleared =
-                List.of(
-                    new Cleared(Kind.DRAIN, Optional.of("n1"), BOB, 5),
-                    new Cleared(Kind.PAUSE, Optional.empty(), BOB, 6));
-            draft.request =
-                Optional.of(
-                    new HandoverRequest(
-                        "5eed",
-                        HandoverRequest.Kind.HANDOVER,
-                        Optional.of("n2"),
-                        0,
-                        Optional.of(BOB),
-                        4));
-            draft.answers = List.of(new Answer("abc", HandoverOutcome.HANDED_OVER));
-            draft.failbacks = List.of(1_700_000_000_500L);
-            draft.transitions =
-                List.of(
-                    new Transition(
-                        6,
+                    Directive.pause(
                         Optional.empty(),
-                        Optional.of("n2"),
-                        new Cause("release", Optional.empty(), 1_700_000_000_000L)),
-                    new Transition(
-                        7,
-                        Optional.of("n1"),
-                        Optional.empty(),
-                        new Cause(
-                            "handover",
-                            Optional.of(new Actor("alice", "patch day")),
-                            OptionalLong.of(12),
-                            1_700_000_001_000L)));
-          });
+                        Duration.ofMinutes(1),
+                        new Actor("alice@db1", "patch day"),
+                        1_700_000_000_000L),
+                    Directive.priority("n2", -7, new Actor("bob", "slow disk"), 1),
+                    Directive.prefer("n1", new Actor("bob", "big"), 2),
+                    Directive.drain("n2", BOB, 3)));
+        draft.cleared =
+            List.of(
+                new Cleared(Kind.DRAIN, Optional.of("n1"), BOB, 5),
+                new Cleared(Kind.PAUSE, Optional.empty(), BOB, 6));
+        draft.request =
+            Optional.of(
+                new HandoverRequest(
+                    "5eed",
+                    HandoverRequest.Kind.HANDOVER,
+                    Optional.of("n2"),
+                    0,
+                    Optional.of(BOB),
+                    4));
+        draft.answers = List.of(new Answer("abc", HandoverOutcome.HANDED_OVER));
+        draft.failbacks = List.of(1_700_000_000_500L);
+        draft.transitions =
+            List.of(
+                new Transition(
+                    6,
+                    Optional.empty(),
+                    Optional.of("n2"),
+                    new Cause("release", Optional.empty(), 1_700_000_000_000L)),
+                new Transition(
+                    7,
+                    Optional.of("n1"),
+                    Optional.empty(),
+                    new Cause(
+                        "handover",
+                        Optional.of(new Actor("alice", "patch day")),
+                        OptionalLong.of(12),
+                        1_700_000_001_000L)));
+      });
 
   private static String rewritten(String text) throws UnreadableRecordException {
     return new String(ElectionRecord.decode(text.getBytes(UTF_8)).encode(), UTF_8);
@@ -129,29 +128,28 @@ class RecordFormatTest {
   }
 
   private static ElectionRecord record(Random random) {
-    return ElectionRecord.EMPTY.with(
-        draft -> {
-          draft.epoch = random.nextLong() >>> 2;
-          draft.recreationWaitMillis = random.nextInt(3) * 1_000L;
-          draft.holder =
-              random.nextBoolean()
-                  ? Optional.of(
-                      new Holder(
-                          "n1",
-                          random.nextLong() >>> 2,
-                          1 + random.nextInt(600_000),
-                          random.nextBoolean()))
-                  : Optional.empty();
-          draft.candidates = candidates(random);
-          draft.transitions = transitions(random);
-          if (random.nextBoolean()) {
-            draft.directives = RECORD.directives();
-            draft.cleared = RECORD.cleared();
-            draft.request = RECORD.request();
-            draft.answers = RECORD.answers();
-            draft.failbacks = RECORD.failbacks();
-          }
-        });
+    return ElectionRecord.EMPTY.with(draft -> {
+      draft.epoch = random.nextLong() >>> 2;
+      draft.recreationWaitMillis = random.nextInt(3) * 1_000L;
+      draft.holder =
+          random.nextBoolean()
+              ? Optional.of(
+                  new Holder(
+                      "n1",
+                      random.nextLong() >>> 2,
+                      1 + random.nextInt(600_000),
+                      random.nextBoolean()))
+              : Optional.empty();
+      draft.candidates = candidates(random);
+      draft.transitions = transitions(random);
+      if (random.nextBoolean()) {
+        draft.directives = RECORD.directives();
+        draft.cleared = RECORD.cleared();
+        draft.request = RECORD.request();
+        draft.answers = RECORD.answers();
+        draft.failbacks = RECORD.failbacks();
+      }
+    });
   }
 
   private static List<Candidate> candidates(Random random) {
@@ -270,10 +268,9 @@ class RecordFormatTest {
             .withCandidate(entry)
             .claimedBy(entry, 8, new Cause("claim", Optional.empty(), 5))
             .recreated(20)
-            .with(
-                draft ->
-                    draft.directives =
-                        draft.directives.without(Directive.Kind.DRAIN, Optional.of("n3")))
+            .with(draft ->
+                draft.directives =
+                    draft.directives.without(Directive.Kind.DRAIN, Optional.of("n3")))
             .released(new Cause("release", Optional.empty(), 6));
     assertEquals(
         """
@@ -305,7 +302,8 @@ class RecordFormatTest {
 
               election   reborn=0ms epoch=7\s
             candidate node=n1 arrival=1 incarnation=4 attribute.mood=😀%20é lease=9ms priority=0\
-             eligible=true"""));
+             eligible=true\
+            """));
   }
 
   @Test

@@ -53,13 +53,12 @@ final class AssignmentTest {
     Map<String, Place> after = assign(nodes(11), prepared, Set.of(), true);
     assertEquals(0, moves(before, prepared));
     assertEquals(90, moves(prepared, after));
-    prepared.forEach(
-        (shard, place) -> {
-          boolean moves = !after.get(shard).owner().equals(place.owner());
-          Place expected =
-              moves ? new Place(place.standby().orElseThrow(), Optional.of(place.owner())) : place;
-          assertEquals(expected, after.get(shard), shard);
-        });
+    prepared.forEach((shard, place) -> {
+      boolean moves = !after.get(shard).owner().equals(place.owner());
+      Place expected =
+          moves ? new Place(place.standby().orElseThrow(), Optional.of(place.owner())) : place;
+      assertEquals(expected, after.get(shard), shard);
+    });
   }
 
   @Test
@@ -76,11 +75,10 @@ final class AssignmentTest {
     Map<String, Member> left = nodes(10);
     left.remove("n3");
     Map<String, Place> after = assign(left, before, Set.of("n3"), false);
-    before.forEach(
-        (shard, place) ->
-            assertEquals(
-                place.owner().equals("n3") ? place.standby().orElseThrow() : place.owner(),
-                after.get(shard).owner()));
+    before.forEach((shard, place) ->
+        assertEquals(
+            place.owner().equals("n3") ? place.standby().orElseThrow() : place.owner(),
+            after.get(shard).owner()));
     assertThat(highestLoad(after)).as("standbys are spread").isLessThanOrEqualTo(125);
   }
 
@@ -111,43 +109,37 @@ final class AssignmentTest {
       Random random = new Random(new SplittableRandom(Seeds.shifted(seed)).nextLong());
       Map<String, Member> members = new TreeMap<>();
       IntStream.rangeClosed(1, 1 + random.nextInt(8))
-          .forEach(
-              i ->
-                  members.put(
-                      "n" + i, new Member(1 + random.nextInt(3), "zone" + random.nextInt(2))));
+          .forEach(i ->
+              members.put("n" + i, new Member(1 + random.nextInt(3), "zone" + random.nextInt(2))));
       Map<String, Integer> weights = new HashMap<>();
       IntStream.range(0, 1 + random.nextInt(80))
           .forEach(i -> weights.put("s" + i, 1 + random.nextInt(9)));
       Map<String, Place> before = new HashMap<>();
       weights
           .keySet()
-          .forEach(
-              shard ->
-                  before.put(
-                      shard,
-                      new Place(
-                          "n" + (1 + random.nextInt(9)),
-                          Optional.of("n" + (1 + random.nextInt(9))))));
+          .forEach(shard ->
+              before.put(
+                  shard,
+                  new Place(
+                      "n" + (1 + random.nextInt(9)), Optional.of("n" + (1 + random.nextInt(9))))));
       Set<String> failed = random.nextBoolean() ? Set.of("n9") : Set.of();
       String context = "seed " + seed;
 
       Map<String, Place> result = Assignment.assign(members, weights, before, failed, true);
 
       assertEquals(weights.keySet(), result.keySet(), context);
-      result.forEach(
-          (shard, place) -> {
-            assertThat(members).as(context).containsKey(place.owner());
-            assertEquals(members.size() > 1, place.standby().isPresent(), context);
-            String zone = members.get(place.owner()).zone();
-            boolean otherZone = members.values().stream().anyMatch(m -> !m.zone().equals(zone));
-            place
-                .standby()
-                .ifPresent(
-                    standby -> {
-                      assertTrue(!standby.equals(place.owner()), context);
-                      assertEquals(otherZone, !members.get(standby).zone().equals(zone), context);
-                    });
-          });
+      result.forEach((shard, place) -> {
+        assertThat(members).as(context).containsKey(place.owner());
+        assertEquals(members.size() > 1, place.standby().isPresent(), context);
+        String zone = members.get(place.owner()).zone();
+        boolean otherZone = members.values().stream().anyMatch(m -> !m.zone().equals(zone));
+        place
+            .standby()
+            .ifPresent(standby -> {
+              assertTrue(!standby.equals(place.owner()), context);
+              assertEquals(otherZone, !members.get(standby).zone().equals(zone), context);
+            });
+      });
       assertEquals(
           result, Assignment.assign(members, weights, result, Set.of(), true), context + " twice");
       Map<String, Place> prepared = Assignment.prepareRebalance(members, weights, before, failed);
@@ -191,11 +183,9 @@ final class AssignmentTest {
       Map<String, Member> members = new HashMap<>();
       lines
           .get("nodes")
-          .forEach(
-              (node, value) ->
-                  members.put(
-                      node,
-                      new Member(Integer.parseInt(value.substring(0, 1)), value.substring(1))));
+          .forEach((node, value) ->
+              members.put(
+                  node, new Member(Integer.parseInt(value.substring(0, 1)), value.substring(1))));
       Map<String, Integer> weights = new HashMap<>();
       lines.get("weights").forEach((shard, weight) -> weights.put(shard, Integer.valueOf(weight)));
       Assignment rule = new Assignment(members, weights);

@@ -19,15 +19,14 @@ final class KubernetesThreadsTest {
   private final AtomicBoolean refused = new AtomicBoolean();
   private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
   private final KubernetesThreads threads =
-      new KubernetesThreads(
-          work -> {
-            if (refused.get()) {
-              throw new OutOfMemoryError("unable to create native thread");
-            }
-            Thread thread = new Thread(work);
-            thread.setDaemon(true);
-            return thread;
-          });
+      new KubernetesThreads(work -> {
+        if (refused.get()) {
+          throw new OutOfMemoryError("unable to create native thread");
+        }
+        Thread thread = new Thread(work);
+        thread.setDaemon(true);
+        return thread;
+      });
 
   @Test
   void thePoolGrowsWhileTasksBlock() throws InterruptedException {
@@ -35,11 +34,10 @@ final class KubernetesThreadsTest {
     for (int round = 0; round < 50; round++) { // Later rounds meet idle threads too.
       CountDownLatch ended = new CountDownLatch(20);
       for (int i = 0; i < 20; i++) {
-        threads.execute(
-            () -> {
-              together.arriveAndAwaitAdvance();
-              ended.countDown();
-            });
+        threads.execute(() -> {
+          together.arriveAndAwaitAdvance();
+          ended.countDown();
+        });
       }
       assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
     }
@@ -48,12 +46,11 @@ final class KubernetesThreadsTest {
   @Test
   void aTaskThatWasRefusedAThreadRunsOnTheNextFreeOne() throws InterruptedException {
     Semaphore answer = new Semaphore(0);
-    threads.execute(
-        () -> {
-          answer.acquireUninterruptibly();
-          Thread.currentThread().interrupt();
-          throw new IllegalStateException("cancelled");
-        });
+    threads.execute(() -> {
+      answer.acquireUninterruptibly();
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("cancelled");
+    });
     refused.set(true);
     threads.execute(() -> done.add("interrupted: " + Thread.interrupted()));
     answer.release();

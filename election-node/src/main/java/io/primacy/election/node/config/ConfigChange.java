@@ -44,26 +44,23 @@ public record ConfigChange(
         .forEach((key, description) -> needRestart.add(restartMessage(key, description)));
     Map<String, CandidacyConfig> before = byElection(current);
     Map<String, CandidacyConfig> after = byElection(next);
-    before.forEach(
-        (election, candidacy) -> {
-          if (!after.containsKey(election)) {
-            needRestart.add(
-                restartMessage("primacy.elections", "no longer names '" + election + "'"));
-          }
-        });
+    before.forEach((election, candidacy) -> {
+      if (!after.containsKey(election)) {
+        needRestart.add(restartMessage("primacy.elections", "no longer names '" + election + "'"));
+      }
+    });
     List<CandidacyConfig> candidacies = new ArrayList<>();
     List<String> descriptions = new ArrayList<>();
-    after.forEach(
-        (election, candidacy) -> {
-          CandidacyConfig old = before.get(election);
-          if (old == null) {
-            needRestart.add(
-                restartMessage("primacy.elections", "names '" + election + "', which is new"));
-          } else if (!old.equals(candidacy)) {
-            candidacies.add(candidacy);
-            describeChanges(election + ".", old.candidacy(), candidacy.candidacy(), descriptions);
-          }
-        });
+    after.forEach((election, candidacy) -> {
+      CandidacyConfig old = before.get(election);
+      if (old == null) {
+        needRestart.add(
+            restartMessage("primacy.elections", "names '" + election + "', which is new"));
+      } else if (!old.equals(candidacy)) {
+        candidacies.add(candidacy);
+        describeChanges(election + ".", old.candidacy(), candidacy.candidacy(), descriptions);
+      }
+    });
     if (!needRestart.isEmpty()) {
       throw new ConfigurationException(needRestart);
     }

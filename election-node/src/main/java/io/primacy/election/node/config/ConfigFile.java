@@ -59,14 +59,13 @@ record ConfigFile(SourceFiles files) {
    * @param wholeFileConsumer receives the whole file, in which only {@code primacy} is resolved
    */
   SettingTree parsePrimacySection(Consumer<Map<String, Object>> wholeFileConsumer) {
-    return parse(
-        parsed -> {
-          Config primacy = resolvePrimacySection(parsed);
-          Map<String, Object> keys = toCollections(parsed.root());
-          keys.putAll(primacy.root());
-          wholeFileConsumer.accept(keys);
-          return primacy;
-        });
+    return parse(parsed -> {
+      Config primacy = resolvePrimacySection(parsed);
+      Map<String, Object> keys = toCollections(parsed.root());
+      keys.putAll(primacy.root());
+      wholeFileConsumer.accept(keys);
+      return primacy;
+    });
   }
 
   private static Config resolvePrimacySection(Config parsed) {

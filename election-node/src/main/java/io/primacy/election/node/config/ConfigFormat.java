@@ -144,10 +144,9 @@ final class ConfigFormat {
     values.forEach((key, value) -> origins.put(key, ((ConfigValue) value).origin()));
     all.keySet().stream()
         .filter(key -> key.startsWith("primacy."))
-        .forEach(
-            key ->
-                problems.add(
-                    key, origins.get(key), Excerpt.of(key) + ": write this key without quotes."));
+        .forEach(key ->
+            problems.add(
+                key, origins.get(key), Excerpt.of(key) + ": write this key without quotes."));
     reportMisplaced(values, origins, problems);
     return root;
   }
@@ -156,27 +155,23 @@ final class ConfigFormat {
     Map<String, ConfigOrigin> origins = origins(text);
     ConfigProblems problems = new ConfigProblems(SourceFiles.of(file), Format.PROPERTIES);
     load(ByteOrderMark.strip(text))
-        .forEach(
-            (name, value) -> {
-              String key = name.toString();
-              if (!FlatSettings.isIn(FlatSettings.ROOT, key)
-                  || STARTER_KEYS.matcher(key).matches()) {
-                problems.add(
-                    key,
-                    origins.get(key),
-                    Excerpt.of(key)
-                        + " is not a setting."
-                        + NodeConfigReader.APPLICATION_FILE_ADVICE);
-              } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
-                  && !key.contains("command[") // A shell may interpret a command.
-                  && FlatSettings.directorySyntaxWarning(key, value.toString()).isEmpty()) {
-                problems.warn(
-                    key,
-                    origins.get(key),
-                    key
-                        + ": Java properties take \" and ${...} literally. For variables, use a HOCON file.");
-              }
-            });
+        .forEach((name, value) -> {
+          String key = name.toString();
+          if (!FlatSettings.isIn(FlatSettings.ROOT, key) || STARTER_KEYS.matcher(key).matches()) {
+            problems.add(
+                key,
+                origins.get(key),
+                Excerpt.of(key) + " is not a setting." + NodeConfigReader.APPLICATION_FILE_ADVICE);
+          } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
+              && !key.contains("command[") // A shell may interpret a command.
+              && FlatSettings.directorySyntaxWarning(key, value.toString()).isEmpty()) {
+            problems.warn(
+                key,
+                origins.get(key),
+                key
+                    + ": Java properties take \" and ${...} literally. For variables, use a HOCON file.");
+          }
+        });
     problems.throwIfAny();
     problems.warnings().forEach(NodeConfig::warn);
   }
@@ -249,12 +244,11 @@ final class ConfigFormat {
       Map<String, Object> values, Map<String, ConfigOrigin> origins, ConfigProblems problems) {
     values.keySet().stream()
         .filter(UNPREFIXED_NODE_KEYS.asMatchPredicate())
-        .forEach(
-            key ->
-                problems.warn(
-                    key,
-                    origins.get(key),
-                    key + " has no effect on Primacy. In a node's file, move it below primacy."));
+        .forEach(key ->
+            problems.warn(
+                key,
+                origins.get(key),
+                key + " has no effect on Primacy. In a node's file, move it below primacy."));
     MisplacedKeys.find(
         values,
         providers::available,

@@ -56,20 +56,19 @@ public final class ConfigSnapshot {
     Set<String> showableKeys = new HashSet<>();
     primacy
         .values()
-        .forEach(
-            (name, value) -> {
-              String section = name.replaceFirst("[.\\[].*", "");
-              if (reloadableSections.contains(section)) {
-                return;
-              }
-              String key = primacy.key() + "." + name;
-              // Stores the value as it was interpreted, because the same text can yield a different
-              // name after an edit has turned a HOCON file into properties.
-              values.put(key, interpretedValues.getOrDefault(name, value));
-              if (NON_SECRET_SECTIONS.contains(section) || isSafeToShow(name, provider)) {
-                showableKeys.add(key);
-              }
-            });
+        .forEach((name, value) -> {
+          String section = name.replaceFirst("[.\\[].*", "");
+          if (reloadableSections.contains(section)) {
+            return;
+          }
+          String key = primacy.key() + "." + name;
+          // Stores the value as it was interpreted, because the same text can yield a different
+          // name after an edit has turned a HOCON file into properties.
+          values.put(key, interpretedValues.getOrDefault(name, value));
+          if (NON_SECRET_SECTIONS.contains(section) || isSafeToShow(name, provider)) {
+            showableKeys.add(key);
+          }
+        });
     return new ConfigSnapshot(file, values, showableKeys, nodeAsWritten);
   }
 

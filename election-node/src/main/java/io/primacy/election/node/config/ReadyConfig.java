@@ -24,9 +24,8 @@ public record ReadyConfig(
 
   private static final Setting<Integer> PORT =
       Setting.integer("port", "a TCP port of this machine that accepts connections")
-          .checked(
-              port ->
-                  Section.require(port >= 1 && port <= 65_535, "write a number from 1 to 65535"))
+          .checked(port ->
+              Section.require(port >= 1 && port <= 65_535, "write a number from 1 to 65535"))
           .optional();
   private static final Setting<URI> HTTP =
       Setting.of(
@@ -44,18 +43,17 @@ public record ReadyConfig(
   static Optional<ReadyConfig> read(Section section) {
     return section
         .read(List.of(PORT, HTTP, OUTPUT, WITHIN))
-        .flatMap(
-            settings -> {
-              Optional<Integer> port = settings.find(PORT);
-              Optional<URI> http = settings.find(HTTP);
-              Optional<String> output = settings.find(OUTPUT);
-              long given = Stream.of(port, http, output).filter(Optional::isPresent).count();
-              if (given != 1) {
-                section.problem(section.key() + ": write exactly one of port, http and output.");
-                return Optional.empty();
-              }
-              return Optional.of(new ReadyConfig(port, http, output, settings.get(WITHIN)));
-            });
+        .flatMap(settings -> {
+          Optional<Integer> port = settings.find(PORT);
+          Optional<URI> http = settings.find(HTTP);
+          Optional<String> output = settings.find(OUTPUT);
+          long given = Stream.of(port, http, output).filter(Optional::isPresent).count();
+          if (given != 1) {
+            section.problem(section.key() + ": write exactly one of port, http and output.");
+            return Optional.empty();
+          }
+          return Optional.of(new ReadyConfig(port, http, output, settings.get(WITHIN)));
+        });
   }
 
   private static URI httpAddress(String text) {

@@ -118,16 +118,13 @@ record SharedNames(Map<String, String> values, List<String> elections) {
     return firstRelease.values.entrySet().stream()
         .filter(name -> !name.getValue().equals(values.get(name.getKey())))
         .findFirst()
-        .map(
-            name ->
-                conflict(
-                    name.getKey(), name.getValue(), values.getOrDefault(name.getKey(), ""), file))
-        .or(
-            () ->
-                firstRelease.elections.stream()
-                    .filter(election -> !elections.contains(election))
-                    .findFirst()
-                    .map(lost -> conflict("primacy.elections", lost, elections.toString(), file)));
+        .map(name ->
+            conflict(name.getKey(), name.getValue(), values.getOrDefault(name.getKey(), ""), file))
+        .or(() ->
+            firstRelease.elections.stream()
+                .filter(election -> !elections.contains(election))
+                .findFirst()
+                .map(lost -> conflict("primacy.elections", lost, elections.toString(), file)));
   }
 
   private static String conflict(String key, String before, String after, Path file) {

@@ -210,11 +210,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return Optional.ofNullable(texts.get(place.name()))
         .flatMap(WrittenText::syntaxError)
         .filter(syntaxError -> place.line() < 0 || syntaxError.line() <= place.line())
-        .map(
-            syntaxError ->
-                new Place(place.file(), place.name(), syntaxError.line())
-                    + ": is not HOCON: "
-                    + syntaxError.message());
+        .map(syntaxError ->
+            new Place(place.file(), place.name(), syntaxError.line())
+                + ": is not HOCON: "
+                + syntaxError.message());
   }
 
   /**

@@ -121,9 +121,8 @@ final class SuspiciousValues {
       return Optional.empty();
     }
     return Optional.ofNullable(earlierValues.put(value.key(), value))
-        .map(
-            other ->
-                "this value replaces the one in line " + other.line() + ". Remove one of them.");
+        .map(other ->
+            "this value replaces the one in line " + other.line() + ". Remove one of them.");
   }
 
   /*

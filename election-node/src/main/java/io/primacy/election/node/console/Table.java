@@ -67,9 +67,8 @@ public final class Table {
   private String renderCompact(Ansi ansi, int indent) {
     List<Integer> used =
         IntStream.range(0, numeric.length)
-            .filter(
-                column ->
-                    column == 0 || rows.stream().skip(1).anyMatch(row -> !row[column].isEmpty()))
+            .filter(column ->
+                column == 0 || rows.stream().skip(1).anyMatch(row -> !row[column].isEmpty()))
             .boxed()
             .toList();
     int fitting = used.size();

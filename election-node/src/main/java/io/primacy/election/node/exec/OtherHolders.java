@@ -39,12 +39,11 @@ record OtherHolders(Reading firstReading, long startedAt) {
         .filter(change -> isSinceStart(change) && !INTERVENTIONS.contains(change.cause()))
         .flatMap(change -> otherParty(change, self.node(), hasHeld).stream())
         .findFirst()
-        .or(
-            () ->
-                current
-                    .leader()
-                    .filter(leader -> !holder(leader).equals(self) && isRenewed(leader))
-                    .map(NodeView::node));
+        .or(() ->
+            current
+                .leader()
+                .filter(leader -> !holder(leader).equals(self) && isRenewed(leader))
+                .map(NodeView::node));
   }
 
   /*

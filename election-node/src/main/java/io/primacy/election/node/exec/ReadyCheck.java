@@ -46,13 +46,10 @@ final class ReadyCheck {
 
   /** Starts forwarding and searching the program's output, if readiness depends on it. */
   void watchOutput(Process program) {
-    output.ifPresent(
-        reader -> {
-          reader.startForwarding(
-              program.getInputStream(), new FileOutputStream(FileDescriptor.out));
-          reader.startForwarding(
-              program.getErrorStream(), new FileOutputStream(FileDescriptor.err));
-        });
+    output.ifPresent(reader -> {
+      reader.startForwarding(program.getInputStream(), new FileOutputStream(FileDescriptor.out));
+      reader.startForwarding(program.getErrorStream(), new FileOutputStream(FileDescriptor.err));
+    });
   }
 
   /**

@@ -125,11 +125,9 @@ final class RunGate {
     return elections
         .operations()
         .node(leader.node())
-        .thenApply(
-            session ->
-                Optional.of(session)
-                    .filter(
-                        any -> session.open() && session.incarnation() == leader.incarnation()));
+        .thenApply(session ->
+            Optional.of(session)
+                .filter(any -> session.open() && session.incarnation() == leader.incarnation()));
   }
 
   private synchronized void observe(ElectionView view, Optional<NodeView> leader) {
@@ -148,20 +146,17 @@ final class RunGate {
     }
     otherHolders
         .find(now, new Holder(elections.node(), elections.session().incarnation()), hasLedBefore)
-        .ifPresent(
-            node ->
-                giveUp(
-                    options.conflictCode().orElse(ExitCode.OK),
-                    ProgramEvents.skipped(election, node)));
+        .ifPresent(node ->
+            giveUp(
+                options.conflictCode().orElse(ExitCode.OK), ProgramEvents.skipped(election, node)));
   }
 
   private synchronized void giveUpIfTimedOut(SessionView session) {
     progress = progress.after(session, System.nanoTime());
     new WaitRules(election, options)
         .check(progress, elections.node(), session, Optional.ofNullable(latestView), longestLease)
-        .ifPresent(
-            verdict ->
-                giveUp(verdict.exitCode(), ProgramEvents.notRun(election, verdict.reason())));
+        .ifPresent(verdict ->
+            giveUp(verdict.exitCode(), ProgramEvents.notRun(election, verdict.reason())));
   }
 
   private synchronized void giveUp(int code, NodeEvent event) {

@@ -65,10 +65,8 @@ record WaitRules(String election, OnceOptions options) {
     }
     GiveUp cause =
         latest
-            .filter(
-                view ->
-                    session.refusal().isEmpty()
-                        && progress.now() - view.seenAt() <= lease.toNanos())
+            .filter(view ->
+                session.refusal().isEmpty() && progress.now() - view.seenAt() <= lease.toNanos())
             .map(view -> notElected(view, node))
             .orElseGet(() -> unavailable(session));
     return Optional.of(

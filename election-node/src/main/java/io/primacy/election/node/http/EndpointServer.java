@@ -67,13 +67,12 @@ final class EndpointServer implements AutoCloseable {
     Server server = new Server(threads);
     server.addConnector(connector(server, config));
     server.setHandler(new EndpointHandler(endpoints, new HostNames(config.names())));
-    server.setErrorHandler(
-        (request, response, callback) -> {
-          String problem = "Not understood: HTTP status " + response.getStatus() + ".";
-          Endpoint.Response result = Endpoint.Response.problem(response.getStatus(), problem);
-          EndpointHandler.write(result, request.getMethod(), response, callback);
-          return true;
-        });
+    server.setErrorHandler((request, response, callback) -> {
+      String problem = "Not understood: HTTP status " + response.getStatus() + ".";
+      Endpoint.Response result = Endpoint.Response.problem(response.getStatus(), problem);
+      EndpointHandler.write(result, request.getMethod(), response, callback);
+      return true;
+    });
     EndpointServer opened = new EndpointServer(server);
     try {
       server.start();

@@ -80,12 +80,11 @@ final class Catalog {
       return "Namespace '" + namespace + "' contains no elections, although nodes have run in it.";
     }
     return contents
-        .map(
-            found ->
-                "Namespace '"
-                    + namespace
-                    + "' has never been seen: it contains no elections."
-                    + Texts.suggestion(namespace, found.namespacesWithWork()))
+        .map(found ->
+            "Namespace '"
+                + namespace
+                + "' has never been seen: it contains no elections."
+                + Texts.suggestion(namespace, found.namespacesWithWork()))
         .orElse(
             "No election is known in namespace '"
                 + namespace
@@ -125,10 +124,9 @@ final class Catalog {
         .orElseGet(this::registeredElections)
         .stream()
         .filter(name -> !commandConfig.elections().contains(name))
-        .forEach(
-            name ->
-                requests.put(
-                    name, connection.withRetries(() -> connection.administration().plan(name))));
+        .forEach(name ->
+            requests.put(
+                name, connection.withRetries(() -> connection.administration().plan(name))));
     Map<String, ShardPlan> plans =
         connection.awaitReadable("read the shards of ", requests, damaged -> {});
     plans.values().removeIf(plan -> plan.owners().isEmpty());
@@ -165,9 +163,8 @@ final class Catalog {
       return CompletableFuture.completedFuture(commandConfig.elections());
     }
     return readListing()
-        .thenCompose(
-            listed ->
-                listed.map(this::withoutShards).orElseGet(connection.operations()::elections));
+        .thenCompose(listed ->
+            listed.map(this::withoutShards).orElseGet(connection.operations()::elections));
   }
 
   private CompletionStage<List<String>> withoutShards(StoreContents found) {
@@ -269,15 +266,14 @@ final class Catalog {
   String nodeOrConfigured(@Nullable String given) {
     return Optional.ofNullable(given)
         .or(commandConfig::node)
-        .orElseThrow(
-            () ->
-                refused(
-                    "Name a NODE."
-                        + contents
-                            .map(found -> found.nodes(namespace))
-                            .filter(nodes -> !nodes.isEmpty())
-                            .map(nodes -> " There are: " + Texts.abbreviatedList(nodes) + ".")
-                            .orElse("")));
+        .orElseThrow(() ->
+            refused(
+                "Name a NODE."
+                    + contents
+                        .map(found -> found.nodes(namespace))
+                        .filter(nodes -> !nodes.isEmpty())
+                        .map(nodes -> " There are: " + Texts.abbreviatedList(nodes) + ".")
+                        .orElse("")));
   }
 
   /**

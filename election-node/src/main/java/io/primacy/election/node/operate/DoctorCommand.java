@@ -31,13 +31,12 @@ public final class DoctorCommand implements Callable<Integer> {
       text.append(summary(findings));
       var object = Json.object().put("well", healthy);
       var array = object.putArray("findings");
-      findings.forEach(
-          finding ->
-              array
-                  .addObject()
-                  .put("verdict", finding.verdict().name())
-                  .put("what", finding.subject())
-                  .put("found", finding.message()));
+      findings.forEach(finding ->
+          array
+              .addObject()
+              .put("verdict", finding.verdict().name())
+              .put("what", finding.subject())
+              .put("found", finding.message()));
       options.print(text.toString(), object);
       return healthy ? ExitCode.OK : ExitCode.NO;
     }

@@ -88,14 +88,13 @@ public final class ExplainCommand implements Callable<Integer> {
                 + ".");
       }
       view.request()
-          .ifPresent(
-              request ->
-                  sentences.add(
-                      request.by().name()
-                          + " requested a "
-                          + request.want()
-                          + request.target().map(target -> " to " + target).orElse("")
-                          + ". The leader has not answered yet."));
+          .ifPresent(request ->
+              sentences.add(
+                  request.by().name()
+                      + " requested a "
+                      + request.want()
+                      + request.target().map(target -> " to " + target).orElse("")
+                      + ". The leader has not answered yet."));
       for (Candidate candidate : view.candidates()) {
         preview.whyNotLeading(candidate).ifPresent(sentences::add);
       }
@@ -191,13 +190,12 @@ public final class ExplainCommand implements Callable<Integer> {
               .flatMap(preview::pauseAffecting)
               .or(() -> preview.pauseAffecting(next))
               .map(this::howToResume)
-              .orElseGet(
-                  () ->
-                      " now: "
-                          + next
-                          + " takes over within "
-                          + timing.worstCaseFailover(0).toMillis()
-                          + " ms of the previous leader's last renewal.");
+              .orElseGet(() ->
+                  " now: "
+                      + next
+                      + " takes over within "
+                      + timing.worstCaseFailover(0).toMillis()
+                      + " ms of the previous leader's last renewal.");
     }
 
     private String howToResume(Directive pause) {

@@ -57,9 +57,8 @@ record FailedWork(ElectionSnapshot election) {
   Optional<String> describe(Candidate candidate) {
     return election
         .failure(candidate)
-        .map(
-            failure ->
-                formatFailure(candidate.node(), failure) + describeEffect(candidate, failure));
+        .map(failure ->
+            formatFailure(candidate.node(), failure) + describeEffect(candidate, failure));
   }
 
   /** Describes a failure without its effect on failback, which shards do not have. */
@@ -72,11 +71,10 @@ record FailedWork(ElectionSnapshot election) {
    */
   boolean isOutage() {
     return election.view().candidates().stream()
-        .anyMatch(
-            each ->
-                election.isLed()
-                    ? leads(each) && election.failedToStart(each)
-                    : election.failedToStart(each) || isBackingOff(each));
+        .anyMatch(each ->
+            election.isLed()
+                ? leads(each) && election.failedToStart(each)
+                : election.failedToStart(each) || isBackingOff(each));
   }
 
   /**

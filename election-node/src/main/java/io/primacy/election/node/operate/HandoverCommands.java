@@ -67,10 +67,9 @@ public final class HandoverCommands {
               options, operator, election, HandoverOutcome.ALREADY_LEADER, Optional.empty());
         }
         previewIfIdleNodeCompetes(operator, view)
-            .flatMap(
-                preview ->
-                    view.candidate(targetNode)
-                        .flatMap(next -> IdleLeader.takeoverWarning(preview, leader, next)))
+            .flatMap(preview ->
+                view.candidate(targetNode)
+                    .flatMap(next -> IdleLeader.takeoverWarning(preview, leader, next)))
             .ifPresent(options::warn);
         confirmation.confirm(
             options,

@@ -82,9 +82,8 @@ record LostLeaders(ElectionSnapshot election) {
   private Duration lease(String node) {
     return Optional.ofNullable(election.sessions().get(node))
         .map(NodeView::lease)
-        .or(
-            () ->
-                election.sessions().values().stream().map(NodeView::lease).max(Duration::compareTo))
+        .or(() ->
+            election.sessions().values().stream().map(NodeView::lease).max(Duration::compareTo))
         .orElse(Duration.ZERO);
   }
 

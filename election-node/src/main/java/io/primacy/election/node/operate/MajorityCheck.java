@@ -70,12 +70,8 @@ record MajorityCheck(boolean harmless, String sentence) {
    */
   private static List<VoterStatus> votersOf(VoterGroup group, String node) {
     return group.voters().stream()
-        .filter(
-            voter ->
-                voter
-                    .node()
-                    .map(name -> isInstanceOf(name, node))
-                    .orElse(voter.name().equals(node)))
+        .filter(voter ->
+            voter.node().map(name -> isInstanceOf(name, node)).orElse(voter.name().equals(node)))
         .toList();
   }
 

@@ -174,10 +174,9 @@ final class NamespaceConnection implements AutoCloseable {
       public <T> CompletionStage<T> call(String action, Supplier<CompletionStage<T>> read) {
         return withRetries(read)
             .orTimeout(storeTimeout.toNanos(), TimeUnit.NANOSECONDS)
-            .exceptionallyCompose(
-                error ->
-                    CompletableFuture.failedFuture(
-                        error instanceof TimeoutException ? new TimeoutException(action) : error));
+            .exceptionallyCompose(error ->
+                CompletableFuture.failedFuture(
+                    error instanceof TimeoutException ? new TimeoutException(action) : error));
       }
 
       @Override
@@ -245,13 +244,12 @@ final class NamespaceConnection implements AutoCloseable {
       observing.add(elections.election(election).observe(answer::complete));
       // Read the election directly too, because an observer is not told about an unreadable record.
       withRetries(() -> operations().election(election))
-          .whenComplete(
-              (view, error) -> {
-                Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-                if (cause instanceof ElectionException) { // This includes a refusal by the store.
-                  answer.completeExceptionally(cause);
-                }
-              });
+          .whenComplete((view, error) -> {
+            Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+            if (cause instanceof ElectionException) { // This includes a refusal by the store.
+              answer.completeExceptionally(cause);
+            }
+          });
       requests.put(election, answer);
     }
     try {
@@ -288,13 +286,12 @@ final class NamespaceConnection implements AutoCloseable {
     long attemptDeadline = System.nanoTime() + timeout.toNanos();
     return read.get()
         .toCompletableFuture()
-        .exceptionallyCompose(
-            failure -> {
-              long now = System.nanoTime();
-              return now - attemptDeadline >= 0 && now - deadline < 0
-                  ? withRetries(read, deadline)
-                  : CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(failure -> {
+          long now = System.nanoTime();
+          return now - attemptDeadline >= 0 && now - deadline < 0
+              ? withRetries(read, deadline)
+              : CompletableFuture.failedFuture(failure);
+        });
   }
 
   /** Waits for several reads, and leaves out those whose record cannot be read. */
@@ -303,14 +300,13 @@ final class NamespaceConnection implements AutoCloseable {
       Map<String, ? extends CompletionStage<T>> requests,
       Consumer<DamagedRecordException> onUnreadable) {
     Map<String, T> found = new LinkedHashMap<>();
-    requests.forEach(
-        (name, stage) -> {
-          try {
-            found.put(name, await(action + name, stage));
-          } catch (DamagedRecordException e) {
-            onUnreadable.accept(e);
-          }
-        });
+    requests.forEach((name, stage) -> {
+      try {
+        found.put(name, await(action + name, stage));
+      } catch (DamagedRecordException e) {
+        onUnreadable.accept(e);
+      }
+    });
     return found;
   }
 
@@ -437,11 +433,10 @@ final class NamespaceConnection implements AutoCloseable {
     Registration observing =
         elections
             .election(election)
-            .observe(
-                view ->
-                    view.leader()
-                        .filter(now -> !now.node().equals(leader))
-                        .ifPresent(now -> changed.countDown()));
+            .observe(view ->
+                view.leader()
+                    .filter(now -> !now.node().equals(leader))
+                    .ifPresent(now -> changed.countDown()));
     changed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     observing.close();
   }

@@ -33,10 +33,9 @@ final class PendingFailback {
     return election.succession().successors().stream()
         .findFirst()
         .filter(best -> rank(view, best) > rank(view, leader.get()))
-        .map(
-            best ->
-                "%s ranks above %s, but is a standby%s"
-                    .formatted(best.node(), name, reason(election, best, name)));
+        .map(best ->
+            "%s ranks above %s, but is a standby%s"
+                .formatted(best.node(), name, reason(election, best, name)));
   }
 
   private static String reason(ElectionSnapshot election, Candidate better, String leader) {

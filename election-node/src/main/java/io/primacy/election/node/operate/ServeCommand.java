@@ -97,11 +97,10 @@ public final class ServeCommand implements Callable<Integer> {
       // Replace the configuration keys in the messages with this command's options.
       throw new ConfigurationException(
           e.problems().stream()
-              .map(
-                  problem ->
-                      problem
-                          .replaceFirst("^primacy\\.http\\.(\\w+) =", "--$1")
-                          .replaceFirst("^primacy\\.http:", "The status page"))
+              .map(problem ->
+                  problem
+                      .replaceFirst("^primacy\\.http\\.(\\w+) =", "--$1")
+                      .replaceFirst("^primacy\\.http:", "The status page"))
               .toList());
     }
   }

@@ -67,10 +67,9 @@ final class ShardDiagnosis {
 
   private static Optional<String> failedCheck(ShardGroupSnapshot group, Candidate member) {
     return ShardMembers.failedChecks(member)
-        .map(
-            reason ->
-                "a health check fails on %s, which owns %s of them: %s"
-                    .formatted(member.node(), group.countOwnedBy(member.node()), reason));
+        .map(reason ->
+            "a health check fails on %s, which owns %s of them: %s"
+                .formatted(member.node(), group.countOwnedBy(member.node()), reason));
   }
 
   /**
@@ -94,21 +93,19 @@ final class ShardDiagnosis {
     return group.troubled().stream()
         .filter(ShardDiagnosis::failsOnOwnerAndStandby)
         .findFirst()
-        .map(
-            shard -> {
-              List<String> nodes = shard.livingCandidates().stream().sorted().toList();
-              boolean hasThird =
-                  group.availableMembers().stream()
-                      .anyMatch(member -> !nodes.contains(member.node()));
-              return ("%s fails on both its owner and its standby (%s), and no third node tries it."
-                      + " Unless it would fail on every node, %sdrain one of them:"
-                      + " 'primacy drain %s --reason shards-fail'")
-                  .formatted(
-                      shard.name(),
-                      String.join(", ", nodes),
-                      hasThird ? "" : "start another node and ",
-                      nodes.get(0));
-            });
+        .map(shard -> {
+          List<String> nodes = shard.livingCandidates().stream().sorted().toList();
+          boolean hasThird =
+              group.availableMembers().stream().anyMatch(member -> !nodes.contains(member.node()));
+          return ("%s fails on both its owner and its standby (%s), and no third node tries it."
+                  + " Unless it would fail on every node, %sdrain one of them:"
+                  + " 'primacy drain %s --reason shards-fail'")
+              .formatted(
+                  shard.name(),
+                  String.join(", ", nodes),
+                  hasThird ? "" : "start another node and ",
+                  nodes.get(0));
+        });
   }
 
   private static boolean failsOnOwnerAndStandby(ElectionSnapshot shard) {

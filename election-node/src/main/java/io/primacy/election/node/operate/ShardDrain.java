@@ -57,11 +57,8 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
         snapshot.troubledShards().stream().flatMap(shard -> failure(shard).stream()).toList();
     return failures.stream()
         .findFirst()
-        .map(
-            first ->
-                failures.size() == 1
-                    ? first
-                    : first + " In all, " + failures.size() + " shards fail.");
+        .map(first ->
+            failures.size() == 1 ? first : first + " In all, " + failures.size() + " shards fail.");
   }
 
   /*
@@ -92,11 +89,10 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
       for (Candidate member : group.availableMembers()) {
         ShardMembers.failedChecks(member)
             .filter(any -> group.countOwnedBy(member.node()) > 0)
-            .ifPresent(
-                reason ->
-                    warnings.add(
-                        "%s runs shards of %s although its health check fails: %s"
-                            .formatted(member.node(), group.name(), reason)));
+            .ifPresent(reason ->
+                warnings.add(
+                    "%s runs shards of %s although its health check fails: %s"
+                        .formatted(member.node(), group.name(), reason)));
       }
     }
     return warnings;
@@ -107,12 +103,11 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
     return Stream.concat(
             snapshot.troubledShards().stream()
                 .filter(ShardGroupSnapshot::isStarting)
-                .map(
-                    shard ->
-                        shard.name()
-                            + " is still starting on "
-                            + shard.view().leader().orElseThrow().node()
-                            + "."),
+                .map(shard ->
+                    shard.name()
+                        + " is still starting on "
+                        + shard.view().leader().orElseThrow().node()
+                        + "."),
             snapshot.shardGroups().stream().flatMap(group -> pendingMove(group).stream()))
         .findFirst();
   }

@@ -34,23 +34,20 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
     List<String> all = contents.electionsAndShards(namespace);
     List<String> groups = contents.shardGroups(namespace);
     return readAll("read the shards of ", groups, store::plan)
-        .thenCompose(
-            plans -> {
-              List<String> unplanned =
-                  all.stream()
-                      .filter(name -> !obvious.contains(name))
-                      .filter(
-                          name -> plans.values().stream().noneMatch(plan -> plan.contains(name)))
-                      .toList();
-              List<String> damaged =
-                  groups.stream().filter(group -> !plans.containsKey(group)).toList();
-              return ordinaryAmong(unplanned, damaged);
-            })
-        .thenApply(
-            ordinary ->
-                all.stream()
-                    .filter(name -> obvious.contains(name) || ordinary.contains(name))
-                    .toList());
+        .thenCompose(plans -> {
+          List<String> unplanned =
+              all.stream()
+                  .filter(name -> !obvious.contains(name))
+                  .filter(name -> plans.values().stream().noneMatch(plan -> plan.contains(name)))
+                  .toList();
+          List<String> damaged =
+              groups.stream().filter(group -> !plans.containsKey(group)).toList();
+          return ordinaryAmong(unplanned, damaged);
+        })
+        .thenApply(ordinary ->
+            all.stream()
+                .filter(name -> obvious.contains(name) || ordinary.contains(name))
+                .toList());
   }
 
   /**
@@ -66,10 +63,8 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
     }
     List<String> decidable =
         unplanned.stream()
-            .filter(
-                name ->
-                    damagedGroups.stream()
-                        .noneMatch(group -> ShardPlan.isNamedLikeShard(name, group)))
+            .filter(name ->
+                damagedGroups.stream().noneMatch(group -> ShardPlan.isNamedLikeShard(name, group)))
             .toList();
     return calls
         .call("list the elections", store::elections)
@@ -87,14 +82,12 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
    */
   private CompletionStage<List<String>> inUse(List<String> names) {
     return readAll("read ", names, store::election)
-        .thenCompose(
-            views ->
-                readAll("read the session of ", SnapshotReader.nodesOf(views.values()), store::node)
-                    .thenApply(
-                        sessions ->
-                            names.stream()
-                                .filter(name -> !isAbandoned(views.get(name), sessions))
-                                .toList()));
+        .thenCompose(views ->
+            readAll("read the session of ", SnapshotReader.nodesOf(views.values()), store::node)
+                .thenApply(sessions ->
+                    names.stream()
+                        .filter(name -> !isAbandoned(views.get(name), sessions))
+                        .toList()));
   }
 
   private static boolean isAbandoned(@Nullable ElectionView view, Map<String, NodeView> sessions) {

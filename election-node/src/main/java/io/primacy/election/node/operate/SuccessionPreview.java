@@ -138,12 +138,11 @@ record SuccessionPreview(ElectionSnapshot election) {
     }
     Optional<String> coolDown = describeCoolDown(candidate);
     if (coolDown.isPresent()) {
-      return coolDown.map(
-          text ->
-              text
-                  + failedHealthChecks(candidate)
-                      .map(reason -> " A health check has also failed: " + reason + ".")
-                      .orElse(""));
+      return coolDown.map(text ->
+          text
+              + failedHealthChecks(candidate)
+                  .map(reason -> " A health check has also failed: " + reason + ".")
+                  .orElse(""));
     }
     if (!candidate.eligible()
         && failedHealthChecks(candidate).isEmpty()
@@ -194,15 +193,12 @@ record SuccessionPreview(ElectionSnapshot election) {
   Optional<String> describeCoolDown(Candidate candidate) {
     return election
         .coolDown(candidate)
-        .map(
-            found ->
-                candidate.node()
-                    + " is cooling down until "
-                    + Texts.timestamp(found.until())
-                    + (found.afterFailure()
-                        ? ", because its work failed."
-                        : ", after its 'step-down'.")
-                    + howToEndCoolDown(candidate));
+        .map(found ->
+            candidate.node()
+                + " is cooling down until "
+                + Texts.timestamp(found.until())
+                + (found.afterFailure() ? ", because its work failed." : ", after its 'step-down'.")
+                + howToEndCoolDown(candidate));
   }
 
   /** Suggests the command that ends a cool-down, unless {@link FailedWork} already suggests it. */
@@ -238,22 +234,21 @@ record SuccessionPreview(ElectionSnapshot election) {
   Optional<String> idleReason() {
     return election
         .idle()
-        .map(
-            idle ->
-                switch (idle) {
-                  case NEVER_USED -> "unused: it has never had a candidate";
-                  case BETWEEN_RUNS ->
-                      "idle between runs of 'exec --once'"
-                          + describeLeaderLoss()
-                              .map(loss -> "; the last run did not hand over, and " + loss)
-                              .orElse("");
-                  case RETIRED ->
-                      election
-                          .details()
-                          .retiredBy()
-                          .map(by -> "retired by " + by.name() + " (" + by.reason() + ")")
-                          .orElseThrow();
-                });
+        .map(idle ->
+            switch (idle) {
+              case NEVER_USED -> "unused: it has never had a candidate";
+              case BETWEEN_RUNS ->
+                  "idle between runs of 'exec --once'"
+                      + describeLeaderLoss()
+                          .map(loss -> "; the last run did not hand over, and " + loss)
+                          .orElse("");
+              case RETIRED ->
+                  election
+                      .details()
+                      .retiredBy()
+                      .map(by -> "retired by " + by.name() + " (" + by.reason() + ")")
+                      .orElseThrow();
+            });
   }
 
   /** Returns the failed health checks of a candidate. */

@@ -108,9 +108,8 @@ record VoterReport(List<VoterGroup> groups) {
     return groups.stream()
         .filter(group -> group.inUse() && group.unavailable() > 0)
         .filter(group -> group.count(State.UNREACHABLE) < group.voters().size())
-        .map(
-            group ->
-                System.lineSeparator() + subject(group) + ": " + VoterTexts.summary(group) + ".")
+        .map(group ->
+            System.lineSeparator() + subject(group) + ": " + VoterTexts.summary(group) + ".")
         .collect(Collectors.joining());
   }
 
@@ -123,11 +122,10 @@ record VoterReport(List<VoterGroup> groups) {
     return all.stream()
         .flatMap(voter -> voter.node().filter(name::equals).stream())
         .findFirst()
-        .or(
-            () ->
-                all.stream()
-                    .filter(voter -> voter.name().equals(name))
-                    .map(voter -> voter.node().orElse(name))
-                    .findFirst());
+        .or(() ->
+            all.stream()
+                .filter(voter -> voter.name().equals(name))
+                .map(voter -> voter.node().orElse(name))
+                .findFirst());
   }
 }

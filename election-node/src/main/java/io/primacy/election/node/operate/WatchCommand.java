@@ -135,10 +135,9 @@ public final class WatchCommand implements Callable<Integer> {
     try {
       snapshot = snapshots.withSessionsOf(views);
     } catch (CommandException e) {
-      views.forEach(
-          view ->
-              printIfChanged(
-                  WatchedElection.unknown(view, String.valueOf(e.getMessage())), fromObserver));
+      views.forEach(view ->
+          printIfChanged(
+              WatchedElection.unknown(view, String.valueOf(e.getMessage())), fromObserver));
       return;
     }
     Map<String, ElectionSnapshot> current = new HashMap<>();

@@ -121,21 +121,15 @@ record WorkStart(
         millis,
         // The reason is a failed health check, or else the error that ended this leadership.
         failedHealthChecks(view, node)
-            .or(
-                () ->
-                    view.candidate(node)
-                        .flatMap(election::failure)
-                        .filter(
-                            any ->
-                                elected
-                                    .filter(
-                                        start ->
-                                            election
-                                                .details()
-                                                .failedTokens()
-                                                .contains(start.token().value()))
-                                    .isPresent())
-                        .map(WorkFailure::error)),
+            .or(() ->
+                view.candidate(node)
+                    .flatMap(election::failure)
+                    .filter(any ->
+                        elected
+                            .filter(start ->
+                                election.details().failedTokens().contains(start.token().value()))
+                            .isPresent())
+                    .map(WorkFailure::error)),
         view.candidate(node).filter(NodeCommand.EXEC::isOriginOf).isPresent());
   }
 

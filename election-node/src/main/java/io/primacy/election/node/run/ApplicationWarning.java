@@ -37,9 +37,8 @@ final class ApplicationWarning {
       node.elections()
           .election(election)
           .view()
-          .filter(
-              view ->
-                  view.candidates().stream().anyMatch(each -> !NodeCommand.RUN.isOriginOf(each)))
+          .filter(view ->
+              view.candidates().stream().anyMatch(each -> !NodeCommand.RUN.isOriginOf(each)))
           .filter(this::isLocalCandidateIdle)
           .ifPresentOrElse(this::check, () -> reported.remove(election));
     }

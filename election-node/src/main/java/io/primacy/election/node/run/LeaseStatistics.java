@@ -144,19 +144,18 @@ public final class LeaseStatistics implements NodeExtension {
 
   @Override
   public void open(NodeStatus node) {
-    loop.execute(
-        () -> {
-          try {
-            hours.addAll(read(file));
-          } catch (IOException | NumberFormatException e) {
-            LOG.log(
-                Level.WARNING,
-                "Restarting the lease statistics, because " + file + " is unusable: " + e);
-          }
-          lastSample = environment.time().nanoTime();
-          lastWrite = lastSample;
-          loop.schedule(SAMPLE_INTERVAL, () -> sample(node));
-        });
+    loop.execute(() -> {
+      try {
+        hours.addAll(read(file));
+      } catch (IOException | NumberFormatException e) {
+        LOG.log(
+            Level.WARNING,
+            "Restarting the lease statistics, because " + file + " is unusable: " + e);
+      }
+      lastSample = environment.time().nanoTime();
+      lastWrite = lastSample;
+      loop.schedule(SAMPLE_INTERVAL, () -> sample(node));
+    });
   }
 
   private void sample(NodeStatus node) {

@@ -103,11 +103,10 @@ public final class NodeProcess {
       HangupSignal.onSignal(reload);
       work.setRefreshCallback(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
-      ending.deferClosingDuring(
-          () -> {
-            work.opened(elections);
-            start(service, events);
-          });
+      ending.deferClosingDuring(() -> {
+        work.opened(elections);
+        start(service, events);
+      });
       return new StartupMonitor(service.status(), config, events).awaitFailure();
     } finally {
       // Remove the shutdown hook, because it exits with success, which is right only after a

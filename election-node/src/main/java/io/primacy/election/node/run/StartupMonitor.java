@@ -90,15 +90,14 @@ final class StartupMonitor {
     return config
         .snapshot()
         .nodeAsWritten()
-        .map(
-            written ->
-                " The configuration contains primacy.election.node = "
-                    + written
-                    + " without quotes, which is the number "
-                    + config.elections().node()
-                    + ", and may therefore clash with another node's name. Write \""
-                    + written
-                    + "\".")
+        .map(written ->
+            " The configuration contains primacy.election.node = "
+                + written
+                + " without quotes, which is the number "
+                + config.elections().node()
+                + ", and may therefore clash with another node's name. Write \""
+                + written
+                + "\".")
         .orElse("");
   }
 

@@ -102,11 +102,10 @@ public final class WitnessProcess {
     NodeThreads.onShutdown(witness::stop);
     // SIGHUP makes a node reload its configuration. Without a handler, it would terminate the
     // witness.
-    HangupSignal.onSignal(
-        () ->
-            LOG.log(
-                Level.WARNING,
-                "SIGHUP has no effect: a witness reads its configuration only when it starts"));
+    HangupSignal.onSignal(() ->
+        LOG.log(
+            Level.WARNING,
+            "SIGHUP has no effect: a witness reads its configuration only when it starts"));
     events.accept(
         NodeEvents.started(
             config.namespace(), config.provider().name(), ProcessHandle.current().pid()));
@@ -123,17 +122,16 @@ public final class WitnessProcess {
     lastWarningCheck = System.nanoTime();
     backend
         .warnings(config.node())
-        .whenComplete(
-            (warnings, error) -> {
-              if (error == null) {
-                warnings.stream()
-                    .filter(warning -> !loggedWarnings.contains(warning))
-                    .forEach(warning -> LOG.log(Level.WARNING, warning));
-                loggedWarnings = warnings;
-              } else {
-                LOG.log(Level.WARNING, "Cannot ask the store for its warnings", error);
-              }
-            });
+        .whenComplete((warnings, error) -> {
+          if (error == null) {
+            warnings.stream()
+                .filter(warning -> !loggedWarnings.contains(warning))
+                .forEach(warning -> LOG.log(Level.WARNING, warning));
+            loggedWarnings = warnings;
+          } else {
+            LOG.log(Level.WARNING, "Cannot ask the store for its warnings", error);
+          }
+        });
   }
 
   /** Returns the store's voters as a single group, which is marked as in use. */

@@ -112,11 +112,10 @@ final class SessionCloser implements AutoCloseable {
         elections
             .operations()
             .reap(node, runId)
-            .handle(
-                (outcome, failure) -> {
-                  report(pid, deathNanos, outcome, failure);
-                  return (Void) null;
-                })
+            .handle((outcome, failure) -> {
+              report(pid, deathNanos, outcome, failure);
+              return (Void) null;
+            })
             .toCompletableFuture();
   }
 

@@ -54,16 +54,15 @@ class IsolationTest {
         providers.available().stream().map(ElectionProvider::name).toList());
     List<Elections> open = new ArrayList<>();
     try {
-      NOBODY_THERE.forEach(
-          (provider, settings) -> {
-            ElectionsConfig.Builder config =
-                ElectionsConfig.builder()
-                    .node("n1")
-                    .provider(providers.get(provider))
-                    .lease(Duration.ofSeconds(1));
-            settings.forEach((key, value) -> config.set("election." + provider + "." + key, value));
-            open.add(Elections.open(config.build()));
-          });
+      NOBODY_THERE.forEach((provider, settings) -> {
+        ElectionsConfig.Builder config =
+            ElectionsConfig.builder()
+                .node("n1")
+                .provider(providers.get(provider))
+                .lease(Duration.ofSeconds(1));
+        settings.forEach((key, value) -> config.set("election." + provider + "." + key, value));
+        open.add(Elections.open(config.build()));
+      });
       assertEquals(NOBODY_THERE.size(), open.size());
     } finally {
       open.forEach(Elections::close);

@@ -74,22 +74,19 @@ class ConfigFormatTest {
             "app.conf",
             HOCON
                 + """
-        app { name = pay, password = ${NOT_SET_ANYWHERE}, plugins = ${app.plugins} [a] }
-        pool = ${reference.pool} { size = 3 }
-        http.port = 80
-        primacy.election.namespace = ${app.name}
-        primacy.election.namespace = ${primacy.election.namespace}-${primacy.election.node}
-        primacy.election.namespace = ${?NOT_SET_ANYWHERE}
-        primacy.elections += reports
-        """);
+                app { name = pay, password = ${NOT_SET_ANYWHERE}, plugins = ${app.plugins} [a] }
+                pool = ${reference.pool} { size = 3 }
+                http.port = 80
+                primacy.election.namespace = ${app.name}
+                primacy.election.namespace = ${primacy.election.namespace}-${primacy.election.node}
+                primacy.election.namespace = ${?NOT_SET_ANYWHERE}
+                primacy.elections += reports
+                """);
 
     assertThat(config.store().namespace()).isEqualTo("pay-big");
     assertThat(config.elections()).containsExactly("ledger", "reports");
-    assertThatThrownBy(
-            () ->
-                read(
-                    "app.conf",
-                    HOCON + "a = ${NOT_SET_ANYWHERE}\nprimacy.election.namespace = ${?a}"))
+    assertThatThrownBy(() ->
+            read("app.conf", HOCON + "a = ${NOT_SET_ANYWHERE}\nprimacy.election.namespace = ${?a}"))
         .hasMessageStartingWith("app.conf:3: ${NOT_SET_ANYWHERE} has no value");
   }
 
@@ -313,11 +310,10 @@ class ConfigFormatTest {
 
     assertThat(warnings())
         .hasSize(2)
-        .allSatisfy(
-            warning ->
-                assertThat(warning)
-                    .contains("a.properties:5", line.split(" ", 2)[0], "comment")
-                    .doesNotContain("hidden"));
+        .allSatisfy(warning ->
+            assertThat(warning)
+                .contains("a.properties:5", line.split(" ", 2)[0], "comment")
+                .doesNotContain("hidden"));
   }
 
   @ParameterizedTest
@@ -350,14 +346,14 @@ class ConfigFormatTest {
       delimiter = '|',
       textBlock =
           """
-      a.conf       | ! properties                  | HOCON
-      a.properties | primacy.elections = ledger    | BOTH
-      a.properties | primacy { unknown = 1 }       | HOCON
-      a.properties | ! properties                  | PROPERTIES
-      a.properties | primacy.elections[0].name = a | PROPERTIES
-      a.properties | server.port = 8080            | PROPERTIES
-      a.properties | primacy.elections = ${UNSET}  | MIXED
-      """)
+          a.conf       | ! properties                  | HOCON
+          a.properties | primacy.elections = ledger    | BOTH
+          a.properties | primacy { unknown = 1 }       | HOCON
+          a.properties | ! properties                  | PROPERTIES
+          a.properties | primacy.elections[0].name = a | PROPERTIES
+          a.properties | server.port = 8080            | PROPERTIES
+          a.properties | primacy.elections = ${UNSET}  | MIXED
+          """)
   void theNameAndOneLineDecideTheFormat(String name, String line, ConfigFormat.Format expected)
       throws IOException {
     Path file = Files.writeString(directory.resolve(name), BOTH_FORMATS + line);

@@ -199,10 +199,10 @@ class HealthConfigTest {
 
   private static String database(String type, String scheme) {
     return """
-        database { boost = 0, %s
-          servers { a { url = "jdbc:%s://h1/db" } }
-        }
-        """
+    database { boost = 0, %s
+      servers { a { url = "jdbc:%s://h1/db" } }
+    }
+    """
         .formatted(type, scheme);
   }
 

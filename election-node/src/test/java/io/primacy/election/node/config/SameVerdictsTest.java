@@ -71,40 +71,40 @@ class SameVerdictsTest {
       delimiter = '|',
       textBlock =
           """
-      election.provider = ZooKeeper |
-      election { provider = postgresql, postgres { url = "jdbc:postgresql://127.0.0.1/a", user = a } } |
-      election.move-from { provider = RAFT, raft.connect = "127.0.0.1:1" } |
-      election.shared = TRUE |
-      election.timing.lease = 30 seconds |
-      election.zookeeper { connect = "127.0.0.1:1, 127.0.0.1:2", acl = OPEN } |
-      elections = [ ledger, { name = reports, eligible = False } ] |
-      elections = "ledger, reports" |
-      elections = [ { name = a, attributes { zone.id = 7, racks = [r1, r2] } } ] |
-      health.checks.disk { type = Disk, directory = ".", every = 1 minute, elections = [ledger] } |
-      health.checks.df { type = script, command = [df, "a,b"] } |
-      database { type = postgres, servers.a { url = "jdbc:postgresql://127.0.0.1/a", near = true } } |
-      lifecycle { stop-limit = 2 s, when-stuck = HALT } |
-      election.provider = zookeper | Closest: zookeeper.
-      election.timing.lease = 30 | primacy.election.timing.lease = '30'
-      election.shared = maybe | write true or false
-      election.zookeeper.connect = "a:1 b:2" | primacy.election.zookeeper.connect =
-      elections = [ a, a ] | is listed twice
-      elections = [ { priority = 1 } ] | primacy.elections[0].name is missing
-      elections = [ { name = a, priorty = 1 } ] | Closest: primacy.elections[0].priority.
-      elections = [ { name = a, failback = true } ] | hold-off
-      elections = [ { name = a, attributes.health = good } ] | written by the node itself
-      elections = { ledger.priority = 1 } | a list
-      helth.checks.a.type = stall | is not a setting
-      health = true | primacy.health
-      health.checks.a.type = dsk | Closest: disk.
-      health.checks.a.type = disk | primacy.health.checks.a.directory is missing
-      health.checks.a { type = stall, elections = [leger] } | Closest: ledger.
-      health.checks.a { type = stall, fall = 0 } | primacy.health.checks.a.fall = 0
-      database.boost = 5 | primacy.database.servers
-      elections = [a], database.servers.a.url = "jdbc:postgresql://127.0.0.1/a" | only with failback
-      lifecycle.stop-limit = 1h | longer than primacy.election.timing.drain-limit
-      lifecycle.when-stuck = wait | write report or halt
-      """)
+          election.provider = ZooKeeper |
+          election { provider = postgresql, postgres { url = "jdbc:postgresql://127.0.0.1/a", user = a } } |
+          election.move-from { provider = RAFT, raft.connect = "127.0.0.1:1" } |
+          election.shared = TRUE |
+          election.timing.lease = 30 seconds |
+          election.zookeeper { connect = "127.0.0.1:1, 127.0.0.1:2", acl = OPEN } |
+          elections = [ ledger, { name = reports, eligible = False } ] |
+          elections = "ledger, reports" |
+          elections = [ { name = a, attributes { zone.id = 7, racks = [r1, r2] } } ] |
+          health.checks.disk { type = Disk, directory = ".", every = 1 minute, elections = [ledger] } |
+          health.checks.df { type = script, command = [df, "a,b"] } |
+          database { type = postgres, servers.a { url = "jdbc:postgresql://127.0.0.1/a", near = true } } |
+          lifecycle { stop-limit = 2 s, when-stuck = HALT } |
+          election.provider = zookeper | Closest: zookeeper.
+          election.timing.lease = 30 | primacy.election.timing.lease = '30'
+          election.shared = maybe | write true or false
+          election.zookeeper.connect = "a:1 b:2" | primacy.election.zookeeper.connect =
+          elections = [ a, a ] | is listed twice
+          elections = [ { priority = 1 } ] | primacy.elections[0].name is missing
+          elections = [ { name = a, priorty = 1 } ] | Closest: primacy.elections[0].priority.
+          elections = [ { name = a, failback = true } ] | hold-off
+          elections = [ { name = a, attributes.health = good } ] | written by the node itself
+          elections = { ledger.priority = 1 } | a list
+          helth.checks.a.type = stall | is not a setting
+          health = true | primacy.health
+          health.checks.a.type = dsk | Closest: disk.
+          health.checks.a.type = disk | primacy.health.checks.a.directory is missing
+          health.checks.a { type = stall, elections = [leger] } | Closest: ledger.
+          health.checks.a { type = stall, fall = 0 } | primacy.health.checks.a.fall = 0
+          database.boost = 5 | primacy.database.servers
+          elections = [a], database.servers.a.url = "jdbc:postgresql://127.0.0.1/a" | only with failback
+          lifecycle.stop-limit = 1h | longer than primacy.election.timing.drain-limit
+          lifecycle.when-stuck = wait | write report or halt
+          """)
   void allReadersAgree(String setting, String error) throws IOException {
     String text = FILE.formatted(setting);
     Map<String, Object> nested = ConfigFactory.parseString(text).root().unwrapped();
@@ -125,11 +125,10 @@ class SameVerdictsTest {
 
     if (error != null) {
       assertThat(readers)
-          .allSatisfy(
-              reader ->
-                  assertThatThrownBy(reader::get)
-                      .isInstanceOf(ConfigurationException.class)
-                      .hasMessageContaining(error));
+          .allSatisfy(reader ->
+              assertThatThrownBy(reader::get)
+                  .isInstanceOf(ConfigurationException.class)
+                  .hasMessageContaining(error));
       return;
     }
     assertThat(readers.stream().map(reader -> reader.get().toString()).distinct()).hasSize(1);

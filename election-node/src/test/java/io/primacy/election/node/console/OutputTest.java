@@ -69,11 +69,10 @@ class OutputTest {
         });
     reads.complete(null);
     await()
-        .until(
-            () -> {
-              events.flush();
-              return out.toString().contains("not printed");
-            });
+        .until(() -> {
+          events.flush();
+          return out.toString().contains("not printed");
+        });
 
     List<String> lines = out.toString().lines().toList();
     String missed = (count - lines.size() + 1) + " events were not printed";

@@ -735,11 +735,10 @@ class ProgramRunnerTest {
 
   private Future<?> grantInBackground(ProgramRunner runner) {
     FutureTask<?> granted =
-        new FutureTask<>(
-            () -> {
-              runner.granted(leadership);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          runner.granted(leadership);
+          return null;
+        });
     OwnThread.start(granted);
     return granted;
   }
@@ -821,12 +820,11 @@ class ProgramRunnerTest {
   @Test
   @Tag("slow")
   void noProgramStartsIfTheLeaseRanOutWhileTheSupervisorWasAsked() throws Exception {
-    supervisor.onMessage(
-        message -> {
-          if (message.equals("timing 4000 2000")) { // The lease and kill-before.
-            leadership.remaining = Duration.ZERO;
-          }
-        });
+    supervisor.onMessage(message -> {
+      if (message.equals("timing 4000 2000")) { // The lease and kill-before.
+        leadership.remaining = Duration.ZERO;
+      }
+    });
 
     assertDoesNotStart(runner(WORK), "the lease is almost over");
   }
@@ -881,16 +879,10 @@ class ProgramRunnerTest {
       }
       Administration records = Internals.administration(node);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          records
-                              .details("ledger")
-                              .toCompletableFuture()
-                              .join()
-                              .failures()
-                              .toString())
-                      .contains("exit code 3"));
+          .untilAsserted(() ->
+              assertThat(
+                      records.details("ledger").toCompletableFuture().join().failures().toString())
+                  .contains("exit code 3"));
       assertFalse(runner.check(Duration.ZERO).healthy());
 
       records.endCoolDown("ledger", "n1", new Actor("alice", "repaired"));

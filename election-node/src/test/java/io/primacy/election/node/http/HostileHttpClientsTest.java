@@ -107,11 +107,10 @@ class HostileHttpClientsTest {
     await()
         .atMost(ConnectionLimits.MAX_LIFETIME.multipliedBy(2))
         .pollInterval(Duration.ofMillis(100))
-        .untilAsserted(
-            () -> {
-              connected.values().removeIf(socket -> !goOn(socket));
-              assertEquals(Set.of(), connected.keySet());
-            });
+        .untilAsserted(() -> {
+          connected.values().removeIf(socket -> !goOn(socket));
+          assertEquals(Set.of(), connected.keySet());
+        });
   }
 
   private Socket connect(String from, String start) throws IOException {

@@ -48,31 +48,30 @@ class HttpFuzzTest {
                 "HEAD /status?election=ledger HTTP/1.1\r\nHost: a\r\n\r\n",
                 "OPTIONS /leader/ledger HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
                 """
-              GET /metrics HTTP/1.1\r
-              Host: a\r
-              Accept: application/openmetrics-text; q=0.5\r
-              \r
-              """,
+                GET /metrics HTTP/1.1\r
+                Host: a\r
+                Accept: application/openmetrics-text; q=0.5\r
+                \r
+                """,
                 "POST /ready HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello"
                     + "GET /ready HTTP/1.0\r\n\r\n",
                 """
-              PUT /x HTTP/1.1\r
-              Host: a\r
-              Expect: 100-continue\r
-              Transfer-Encoding: chunked\r
-              \r
-              5\r
-              hello\r
-              0\r
-              \r
-              """)
-            .run(
-                bytes -> {
-                  requireHttp(reply(port, bytes));
-                  if (++asked[0] % 100 == 0) {
-                    assertEquals(200, web.ask("GET", "/live").status());
-                  }
-                });
+                PUT /x HTTP/1.1\r
+                Host: a\r
+                Expect: 100-continue\r
+                Transfer-Encoding: chunked\r
+                \r
+                5\r
+                hello\r
+                0\r
+                \r
+                """)
+            .run(bytes -> {
+              requireHttp(reply(port, bytes));
+              if (++asked[0] % 100 == 0) {
+                assertEquals(200, web.ask("GET", "/live").status());
+              }
+            });
         assertEquals(200, web.ask("GET", "/live").status());
       }
     }

@@ -68,12 +68,11 @@ public final class Exposition {
   Exposition without(String... labels) {
     return new Exposition(
         samples.stream()
-            .map(
-                sample -> {
-                  Map<String, String> rest = new TreeMap<>(sample.labels());
-                  rest.keySet().removeAll(Set.of(labels));
-                  return new Sample(sample.name(), rest, sample.value());
-                })
+            .map(sample -> {
+              Map<String, String> rest = new TreeMap<>(sample.labels());
+              rest.keySet().removeAll(Set.of(labels));
+              return new Sample(sample.name(), rest, sample.value());
+            })
             .toList());
   }
 

@@ -180,12 +180,11 @@ class NodeMetricsTest {
     assertThrows(
         NotLeadingException.class,
         () ->
-            leadership.whileHeld(
-                () -> {
-                  store.disconnect("n1");
-                  time.advance(SimulatedStore.LEASE.multipliedBy(2));
-                  return "too late";
-                }));
+            leadership.whileHeld(() -> {
+              store.disconnect("n1");
+              time.advance(SimulatedStore.LEASE.multipliedBy(2));
+              return "too late";
+            }));
     assertThrows(NotLeadingException.class, () -> leadership.whileHeld(() -> "never"));
     assertThrows(NotLeadingException.class, () -> leadership.whileHeld(() -> "never"));
 

@@ -72,10 +72,9 @@ class LostVoterTest {
         "raft://n1=127.0.0.1:%d,second=127.0.0.1:%d,w=127.0.0.1:%d"
             .formatted(ports.get(0), ports.get(1), ports.get(2));
     await("the outage is explained")
-        .untilAsserted(
-            () ->
-                assertThat(Commands.run("doctor", "--wait", "1", "--url", url).err())
-                    .contains("That is no majority"));
+        .untilAsserted(() ->
+            assertThat(Commands.run("doctor", "--wait", "1", "--url", url).err())
+                .contains("That is no majority"));
   }
 
   @Test
@@ -101,13 +100,12 @@ class LostVoterTest {
     List<String> line = new ArrayList<>(List.of(command));
     line.addAll(List.of("--config", directory.resolve(node + ".conf").toString()));
     await("the answer to " + line)
-        .untilAsserted(
-            () -> {
-              Answer answer = Commands.run(line.toArray(String[]::new));
-              String output = (answer.out() + answer.err()).replaceAll("\\s+", " ");
-              assertThat(output).contains(text);
-              assertEquals(code, answer.code(), output);
-            });
+        .untilAsserted(() -> {
+          Answer answer = Commands.run(line.toArray(String[]::new));
+          String output = (answer.out() + answer.err()).replaceAll("\\s+", " ");
+          assertThat(output).contains(text);
+          assertEquals(code, answer.code(), output);
+        });
   }
 
   private ElectionBackend openWitness() throws IOException {

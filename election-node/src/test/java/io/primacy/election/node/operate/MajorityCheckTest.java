@@ -54,13 +54,12 @@ class MajorityCheckTest {
         Pattern.compile("(\\w+)(\\S)(\\w+)?")
             .matcher(voters)
             .results()
-            .map(
-                voter ->
-                    new VoterStatus(
-                        voter.group(1),
-                        Optional.ofNullable(voter.group(3)),
-                        STATES.get(voter.group(2)),
-                        ""))
+            .map(voter ->
+                new VoterStatus(
+                    voter.group(1),
+                    Optional.ofNullable(voter.group(3)),
+                    STATES.get(voter.group(2)),
+                    ""))
             .toList());
   }
 }

@@ -113,11 +113,10 @@ final class SimulatedPair implements AutoCloseable {
     var read =
         reader
             .readAll(names)
-            .thenCompose(
-                records ->
-                    reader
-                        .sessions(records.nodes(), records::addDamaged)
-                        .thenApply(sessions -> records.toSnapshot(names, sessions, now.instant())))
+            .thenCompose(records ->
+                reader
+                    .sessions(records.nodes(), records::addDamaged)
+                    .thenApply(sessions -> records.toSnapshot(names, sessions, now.instant())))
             .toCompletableFuture();
     assertThat(time.runUntil(read::isDone, Duration.ofSeconds(5))).isTrue();
     return read.join();

@@ -124,12 +124,10 @@ final class SimulatedWorkers implements AutoCloseable {
   /** Kills the running work that could not start again. */
   void breakWork(BiPredicate<String, String> where) {
     failsStart = where;
-    workers.forEach(
-        (node, worker) ->
-            worker.shards().owned().stream()
-                .filter(shard -> where.test(node, shard))
-                .forEach(
-                    shard -> running.get(shard).fail(new IllegalStateException("no such table"))));
+    workers.forEach((node, worker) ->
+        worker.shards().owned().stream()
+            .filter(shard -> where.test(node, shard))
+            .forEach(shard -> running.get(shard).fail(new IllegalStateException("no such table"))));
   }
 
   /** From now on, a shard starts well on every node, but its work fails after this time. */

@@ -29,13 +29,12 @@ public record Situation(String broken, String fault, List<Row> rows) {
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(line -> line.split(" *\\| *", -1))
-          .forEach(
-              cells ->
-                  all.computeIfAbsent(
-                          cells[0] + cells[1],
-                          any -> new Situation(cells[0], cells[1], new ArrayList<>()))
-                      .rows()
-                      .add(row(cells)));
+          .forEach(cells ->
+              all.computeIfAbsent(
+                      cells[0] + cells[1],
+                      any -> new Situation(cells[0], cells[1], new ArrayList<>()))
+                  .rows()
+                  .add(row(cells)));
     }
     return List.copyOf(all.values());
   }

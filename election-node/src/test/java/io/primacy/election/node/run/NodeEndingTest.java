@@ -63,11 +63,10 @@ class NodeEndingTest {
 
   @Test
   void aNodeIsNotClosedWhileItStarts() {
-    ending.deferClosingDuring(
-        () -> {
-          stopInBackground();
-          assertThat(events).isEmpty();
-        });
+    ending.deferClosingDuring(() -> {
+      stopInBackground();
+      assertThat(events).isEmpty();
+    });
 
     await("the node closes").until(() -> events.contains(NodeEvents.closed()));
   }

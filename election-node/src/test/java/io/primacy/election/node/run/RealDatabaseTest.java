@@ -161,13 +161,12 @@ class RealDatabaseTest {
       statement.execute("select pg_reload_conf()");
     }
     await()
-        .until(
-            () -> {
-              try (Connection connection = DriverManager.getConnection(server.url());
-                  Statement statement = connection.createStatement();
-                  ResultSet row = statement.executeQuery("show default_transaction_read_only")) {
-                return row.next() && row.getString(1).equals(value);
-              }
-            });
+        .until(() -> {
+          try (Connection connection = DriverManager.getConnection(server.url());
+              Statement statement = connection.createStatement();
+              ResultSet row = statement.executeQuery("show default_transaction_read_only")) {
+            return row.next() && row.getString(1).equals(value);
+          }
+        });
   }
 }

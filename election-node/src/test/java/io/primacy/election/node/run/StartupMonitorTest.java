@@ -87,14 +87,13 @@ class StartupMonitorTest {
   private static Thread monitor(
       ElectionService service, NodeConfig config, BlockingQueue<NodeEvent> events) {
     Thread monitor =
-        new Thread(
-            () -> {
-              try {
-                new StartupMonitor(service.status(), config, events::add).awaitFailure();
-              } catch (InterruptedException e) {
-                // The test has ended.
-              }
-            });
+        new Thread(() -> {
+          try {
+            new StartupMonitor(service.status(), config, events::add).awaitFailure();
+          } catch (InterruptedException e) {
+            // The test has ended.
+          }
+        });
     monitor.start();
     return monitor;
   }

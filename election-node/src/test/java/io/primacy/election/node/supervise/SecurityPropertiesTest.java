@@ -55,9 +55,9 @@ class SecurityPropertiesTest {
         Files.writeString(
             directory.resolve("options"),
             """
-        # Don't use -Dzookeeper.sasl.client=false
-        -Xmx1g -Djavax.net.ssl.keyStorePassword="a #$1"
-        """);
+            # Don't use -Dzookeeper.sasl.client=false
+            -Xmx1g -Djavax.net.ssl.keyStorePassword="a #$1"
+            """);
 
     assertThat(SecurityProperties.inherited(List.of(prefix + file, prefix + "missing"), List.of()))
         .isEqualTo(Map.of("javax.net.ssl.keyStorePassword", "a #$1"));

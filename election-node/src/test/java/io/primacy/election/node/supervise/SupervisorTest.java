@@ -190,11 +190,10 @@ class SupervisorTest {
 
   private static void keepWarmUntil(SessionCloser closer, BooleanSupplier condition) {
     await()
-        .until(
-            () -> {
-              closer.keepWarm();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          closer.keepWarm();
+          return condition.getAsBoolean();
+        });
   }
 
   @Test

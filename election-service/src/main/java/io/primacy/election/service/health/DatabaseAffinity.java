@@ -72,11 +72,10 @@ public final class DatabaseAffinity implements AutoCloseable {
   /** Stops polling, without notifying the listener or waiting for a running query. */
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          watched.forEach(Watched::close);
-          loop.close();
-        });
+    loop.execute(() -> {
+      watched.forEach(Watched::close);
+      loop.close();
+    });
   }
 
   private List<ServerStatus> statuses() {

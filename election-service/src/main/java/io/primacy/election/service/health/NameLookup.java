@@ -82,14 +82,13 @@ final class NameLookup {
     }
     pendingCheck = check;
     timer = loop.schedule(maxWait, this::runPendingCheck);
-    executor.execute(
-        () -> {
-          try {
-            resolve.run();
-          } finally {
-            loop.execute(this::onResolved);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        resolve.run();
+      } finally {
+        loop.execute(this::onResolved);
+      }
+    });
     isResolving = true;
   }
 

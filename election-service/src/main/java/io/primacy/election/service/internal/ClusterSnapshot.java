@@ -67,15 +67,12 @@ public record ClusterSnapshot(
   /** Returns each shard group with its members and its troubled and paused shards. */
   public List<ShardGroupSnapshot> shardGroups() {
     return groups.stream()
-        .map(
-            group ->
-                new ShardGroupSnapshot(
-                    group,
-                    elections.stream()
-                        .filter(each -> each.name().equals(group.group()))
-                        .findFirst(),
-                    shardsOf(group, troubledShards),
-                    shardsOf(group, pausedShards)))
+        .map(group ->
+            new ShardGroupSnapshot(
+                group,
+                elections.stream().filter(each -> each.name().equals(group.group())).findFirst(),
+                shardsOf(group, troubledShards),
+                shardsOf(group, pausedShards)))
         .toList();
   }
 

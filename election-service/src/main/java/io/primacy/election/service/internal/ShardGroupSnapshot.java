@@ -31,10 +31,8 @@ public record ShardGroupSnapshot(
   /** Returns the members that are alive, meaning that they still renew their sessions. */
   public List<Candidate> members() {
     return election.stream()
-        .flatMap(
-            groupElection ->
-                groupElection.view().candidates().stream()
-                    .filter(groupElection.succession()::isAlive))
+        .flatMap(groupElection ->
+            groupElection.view().candidates().stream().filter(groupElection.succession()::isAlive))
         .toList();
   }
 

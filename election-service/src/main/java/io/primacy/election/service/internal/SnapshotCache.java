@@ -87,11 +87,10 @@ public final class SnapshotCache {
       reading = done;
     }
     read()
-        .whenComplete(
-            (fields, failure) -> {
-              onReadFinished(startNanos, fields);
-              done.complete(null);
-            });
+        .whenComplete((fields, failure) -> {
+          onReadFinished(startNanos, fields);
+          done.complete(null);
+        });
     return done.minimalCompletionStage();
   }
 
@@ -100,13 +99,12 @@ public final class SnapshotCache {
     refresh();
     synchronized (this) {
       Fields document = new Fields().put("node", elections.node()).put("problem", problem);
-      status.ifPresent(
-          fields ->
-              document
-                  .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAtNanos).toMillis())
-                  .put("refresh_ms", Duration.ofNanos(intervalNanos()).toMillis())
-                  .put("checking", !reader.renewals(RenewalTimes::isLivenessKnown))
-                  .put("status", fields));
+      status.ifPresent(fields ->
+          document
+              .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAtNanos).toMillis())
+              .put("refresh_ms", Duration.ofNanos(intervalNanos()).toMillis())
+              .put("checking", !reader.renewals(RenewalTimes::isLivenessKnown))
+              .put("status", fields));
       return document.toMap();
     }
   }
@@ -114,17 +112,14 @@ public final class SnapshotCache {
   private CompletionStage<Map<String, Object>> read() {
     return CompletableFuture.completedFuture(discover)
         .thenCompose(Supplier::get)
-        .thenApply(
-            found ->
-                Stream.concat(configuredElections.stream(), found.stream()).distinct().toList())
+        .thenApply(found ->
+            Stream.concat(configuredElections.stream(), found.stream()).distinct().toList())
         .thenCompose(reader::readAll)
-        .thenCompose(
-            records ->
-                reader
-                    .sessions(records.nodes(), records::addDamaged)
-                    .thenApply(
-                        sessions ->
-                            records.toSnapshot(configuredElections, sessions, clock.instant())))
+        .thenCompose(records ->
+            reader
+                .sessions(records.nodes(), records::addDamaged)
+                .thenApply(
+                    sessions -> records.toSnapshot(configuredElections, sessions, clock.instant())))
         .thenCompose(snapshot -> voters().thenApply(snapshot::withVoters))
         .thenApply(snapshot -> StatusFields.of(elections.config(), snapshot));
   }

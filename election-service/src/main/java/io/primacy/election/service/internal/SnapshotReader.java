@@ -115,14 +115,13 @@ public final class SnapshotReader {
       for (String name : names) {
         Optional<ElectionSnapshot> election =
             Optional.ofNullable(elections.get(name))
-                .map(
-                    details ->
-                        new ElectionSnapshot(
-                            details,
-                            named.contains(name),
-                            jobs.getOrDefault(name, Map.of()),
-                            sessions,
-                            readAt));
+                .map(details ->
+                    new ElectionSnapshot(
+                        details,
+                        named.contains(name),
+                        jobs.getOrDefault(name, Map.of()),
+                        sessions,
+                        readAt));
         election.ifPresent(electionSnapshots::add);
         ShardPlan plan = plans.get(name);
         if (plan != null
@@ -186,14 +185,12 @@ public final class SnapshotReader {
   public CompletionStage<Records> readAll(Collection<String> names) {
     Records found = new Records(names);
     return read("read the shards of ", names, store::plan, found.plans::put, found::addDamaged)
-        .thenApply(
-            done ->
-                found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
+        .thenApply(done ->
+            found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
         .thenCompose(
             shards -> read("read ", shards, store::details, found::addShard, found::addDamaged))
-        .thenCompose(
-            done ->
-                read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))
+        .thenCompose(done ->
+            read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))
         .thenCompose(done -> addElections(found));
   }
 
@@ -208,11 +205,10 @@ public final class SnapshotReader {
     Map<String, NodeView> found = new ConcurrentSkipListMap<>();
     List<DamagedRecordException> damaged = new CopyOnWriteArrayList<>();
     return read("read the session of ", nodes, store::node, found::put, damaged::add)
-        .thenApply(
-            done -> {
-              damaged.forEach(unreadable);
-              return corrected(found);
-            });
+        .thenApply(done -> {
+          damaged.forEach(unreadable);
+          return corrected(found);
+        });
   }
 
   private synchronized Map<String, NodeView> corrected(Map<String, NodeView> sessions) {
@@ -260,24 +256,22 @@ public final class SnapshotReader {
             calls
                 .call(description + name, () -> read.apply(name))
                 .thenAccept(record -> found.accept(name, record))
-                .exceptionally(
-                    failure -> {
-                      if (!(failure.getCause() instanceof DamagedRecordException record)) {
-                        throw new CompletionException(failure.getCause());
-                      }
-                      damaged.accept(record);
-                      return null;
-                    })
+                .exceptionally(failure -> {
+                  if (!(failure.getCause() instanceof DamagedRecordException record)) {
+                    throw new CompletionException(failure.getCause());
+                  }
+                  damaged.accept(record);
+                  return null;
+                })
                 .toCompletableFuture();
     List<String> all = List.copyOf(names);
     CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     for (int i = 0; i < all.size(); i += readsAtOnce) {
       List<String> batch = all.subList(i, Math.min(all.size(), i + readsAtOnce));
       last =
-          last.thenCompose(
-              previous ->
-                  CompletableFuture.allOf(
-                      batch.stream().map(readOne).toArray(CompletableFuture<?>[]::new)));
+          last.thenCompose(previous ->
+              CompletableFuture.allOf(
+                  batch.stream().map(readOne).toArray(CompletableFuture<?>[]::new)));
     }
     return last;
   }

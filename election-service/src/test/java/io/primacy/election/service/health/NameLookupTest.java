@@ -67,14 +67,14 @@ class NameLookupTest {
       delimiter = '|',
       textBlock =
           """
-      jdbc:postgresql://a:1,b_2/ledger?ssl=true       | a b_2
-      jdbc:sqlserver://a:1433;databaseName=x          | a
-      jdbc:oracle:thin:clerk/se@cret@a:1521:x         | a
-      jdbc:oracle:thin:@tcps://a/x                    | a
-      jdbc:oracle:thin:@(ADDRESS=(HOST=a)(PORT=1521)) | a
-      jdbc:oracle:thin:clerk/se@cr;et@a               | ''
-      jdbc:h2:mem:x                                   | ''
-      """)
+          jdbc:postgresql://a:1,b_2/ledger?ssl=true       | a b_2
+          jdbc:sqlserver://a:1433;databaseName=x          | a
+          jdbc:oracle:thin:clerk/se@cret@a:1521:x         | a
+          jdbc:oracle:thin:@tcps://a/x                    | a
+          jdbc:oracle:thin:@(ADDRESS=(HOST=a)(PORT=1521)) | a
+          jdbc:oracle:thin:clerk/se@cr;et@a               | ''
+          jdbc:h2:mem:x                                   | ''
+          """)
   void onlyTheHostsOfADatabaseAreLookedUp(String url, String hosts) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
     assertThat(String.join(" ", access.hostsForLookup()).replace("socket://", "")).isEqualTo(hosts);

@@ -157,11 +157,10 @@ class ProberThreadsTest {
   /* The HTTP client's pool grows with the load of the machine, and keeps idle threads for a minute. */
   private static List<String> occupiedThreads() {
     return Thread.getAllStackTraces().entrySet().stream()
-        .filter(
-            thread ->
-                Stream.of(thread.getValue())
-                    .map(StackTraceElement::getMethodName)
-                    .noneMatch(Set.of("getTask", "awaitWork")::contains))
+        .filter(thread ->
+            Stream.of(thread.getValue())
+                .map(StackTraceElement::getMethodName)
+                .noneMatch(Set.of("getTask", "awaitWork")::contains))
         .map(thread -> thread.getKey().getName())
         .toList();
   }

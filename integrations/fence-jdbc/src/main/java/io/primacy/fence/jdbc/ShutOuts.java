@@ -126,9 +126,8 @@ final class ShutOuts {
     requirements.put(LockRows.namespaceRowName(holder.namespace()), holder.floor());
     holder
         .lost()
-        .forEach(
-            (node, generation) ->
-                requirements.put(LockRows.nodeRowName(holder.namespace(), node), generation));
+        .forEach((node, generation) ->
+            requirements.put(LockRows.nodeRowName(holder.namespace(), node), generation));
     requirements.values().removeIf(generation -> generation == 0);
     return requirements;
   }

@@ -70,13 +70,11 @@ class EndedTransactionTest {
       throws Exception {
     CountDownLatch guarded = new CountDownLatch(1);
     CompletableFuture<Exception> ended =
-        Ledger.later(
-            () ->
-                first.transact(
-                    connection -> {
-                      guarded.countDown();
-                      return execute(connection, endless);
-                    }));
+        Ledger.later(() ->
+            first.transact(connection -> {
+              guarded.countDown();
+              return execute(connection, endless);
+            }));
     guarded.await();
     ledger.fence().withPatience(IMPATIENT).enter(token(42), "n2");
     assertThat(ended.get())

@@ -51,11 +51,10 @@ class FenceEntryTest {
         assertThrows(
             IllegalArgumentException.class,
             () ->
-                entry.transact(
-                    connection -> {
-                      Ledger.write(connection, token(1), "half");
-                      throw thrown;
-                    })));
+                entry.transact(connection -> {
+                  Ledger.write(connection, token(1), "half");
+                  throw thrown;
+                })));
     assertEquals(List.of(), ledger.lines());
     assertEquals("done", entry.transact(connection -> "done"));
   }
@@ -69,11 +68,10 @@ class FenceEntryTest {
         assertThrows(
             AssertionError.class,
             () ->
-                entry.transact(
-                    connection -> {
-                      Ledger.write(connection, token(1), "half");
-                      throw thrown;
-                    })));
+                entry.transact(connection -> {
+                  Ledger.write(connection, token(1), "half");
+                  throw thrown;
+                })));
     try (Connection connection = server.dataSource().getConnection()) {
       assertThrows(
           AssertionError.class,
@@ -94,21 +92,19 @@ class FenceEntryTest {
   void workThatCannotBeRolledBackIsNotCommitted() throws Exception {
     FenceEntry entry =
         entryOver(
-            faulty(
-                (connection, method, call) -> {
-                  if (method.equals("rollback")) {
-                    throw new SQLException("no rollback");
-                  }
-                  return call.call();
-                }));
+            faulty((connection, method, call) -> {
+              if (method.equals("rollback")) {
+                throw new SQLException("no rollback");
+              }
+              return call.call();
+            }));
     assertThrows(
         IllegalArgumentException.class,
         () ->
-            entry.transact(
-                connection -> {
-                  Ledger.write(connection, token(1), "half");
-                  throw new IllegalArgumentException("of the application");
-                }));
+            entry.transact(connection -> {
+              Ledger.write(connection, token(1), "half");
+              throw new IllegalArgumentException("of the application");
+            }));
     assertEquals(List.of(), ledger.lines());
   }
 
@@ -119,11 +115,10 @@ class FenceEntryTest {
         assertThrows(
             SQLException.class,
             () ->
-                entry.transact(
-                    connection -> {
-                      Ledger.write(connection, token(1), "half");
-                      return connection.prepareStatement("select nonsense").executeQuery();
-                    }));
+                entry.transact(connection -> {
+                  Ledger.write(connection, token(1), "half");
+                  return connection.prepareStatement("select nonsense").executeQuery();
+                }));
     assertEquals("42703", thrown.getSQLState());
     assertEquals(List.of(), ledger.lines());
   }
@@ -147,11 +142,10 @@ class FenceEntryTest {
   @Test
   void aCommitWhoseAnswerIsLostSucceeds() throws Exception {
     FenceEntry entry = entryOver(committing(true));
-    entry.transact(
-        connection -> {
-          Ledger.write(connection, token(1), "kept");
-          return "";
-        });
+    entry.transact(connection -> {
+      Ledger.write(connection, token(1), "kept");
+      return "";
+    });
     assertEquals(List.of("1 kept"), ledger.lines());
   }
 
@@ -170,11 +164,10 @@ class FenceEntryTest {
         assertThrows(
             StaleTokenException.class,
             () ->
-                entry.transact(
-                    connection -> {
-                      Ledger.write(connection, token(1), "late");
-                      return next.enter(token(2), "n2");
-                    }));
+                entry.transact(connection -> {
+                  Ledger.write(connection, token(1), "late");
+                  return next.enter(token(2), "n2");
+                }));
     assertEquals(token(2), stale.highest());
     assertEquals(List.of(), ledger.lines());
   }
@@ -189,15 +182,14 @@ class FenceEntryTest {
     assertThrows(
         SQLException.class,
         () ->
-            entry.transact(
-                connection -> {
-                  Ledger.write(connection, token(1), "lost");
-                  long lost = number(connection, "select txid_current()");
-                  long process = number(connection, "select pg_backend_pid()");
-                  ProcessHandle.of(process).orElseThrow().destroyForcibly();
-                  while (nextTransaction() < lost) {}
-                  return "";
-                }));
+            entry.transact(connection -> {
+              Ledger.write(connection, token(1), "lost");
+              long lost = number(connection, "select txid_current()");
+              long process = number(connection, "select pg_backend_pid()");
+              ProcessHandle.of(process).orElseThrow().destroyForcibly();
+              while (nextTransaction() < lost) {}
+              return "";
+            }));
     assertEquals(List.of(), ledger.lines());
   }
 
@@ -228,11 +220,10 @@ class FenceEntryTest {
     assertThrows( // The next leader ends the connection.
         StaleTokenException.class,
         () ->
-            entry.transact(
-                connection -> {
-                  next.enter(token(2), "n2");
-                  return number(connection, "select 1");
-                }));
+            entry.transact(connection -> {
+              next.enter(token(2), "n2");
+              return number(connection, "select 1");
+            }));
     try (Connection connection = pool.getConnection()) {
       connection.setAutoCommit(false);
       connection.createStatement().execute("set idle_in_transaction_session_timeout = '60s'");
@@ -254,17 +245,16 @@ class FenceEntryTest {
 
   /** Supplies connections that break before or after their commit. */
   private static DataSource committing(boolean commits) {
-    return faulty(
-        (connection, method, call) -> {
-          if (!method.equals("commit")) {
-            return call.call();
-          }
-          if (commits) {
-            connection.commit();
-          }
-          connection.close();
-          throw new SQLException("the connection broke", "08006");
-        });
+    return faulty((connection, method, call) -> {
+      if (!method.equals("commit")) {
+        return call.call();
+      }
+      if (commits) {
+        connection.commit();
+      }
+      connection.close();
+      throw new SQLException("the connection broke", "08006");
+    });
   }
 
   /** Supplies connections on which some calls fail. */

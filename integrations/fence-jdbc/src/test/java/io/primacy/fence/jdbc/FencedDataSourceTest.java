@@ -560,11 +560,10 @@ class FencedDataSourceTest {
 
     @Test
     void anotherDatabaseOfTheServerIsFenced() throws Exception {
-      assertFenced(
-          connection -> {
-            connection.setCatalog("information_schema");
-            commit(connection, INSERT.replace("line", "app.line"));
-          });
+      assertFenced(connection -> {
+        connection.setCatalog("information_schema");
+        commit(connection, INSERT.replace("line", "app.line"));
+      });
     }
 
     @Test

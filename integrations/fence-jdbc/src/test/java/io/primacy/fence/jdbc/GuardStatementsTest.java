@@ -15,18 +15,15 @@ class GuardStatementsTest {
   void eachPostgresGuardLocksWhatItReadsAndNoticesARestore() throws Exception {
     assertThat(queriesOf(PostgresGuard.class))
         .hasSize(8)
-        .allSatisfy(
-            sql -> {
-              assertThat(sql).contains("pg_indexes_size(tableoid) > 0");
-              assertThat(sql).containsAnyOf("for share", "for update skip locked");
-              assertThat(sql).doesNotContain("key share", "no key update");
-            })
+        .allSatisfy(sql -> {
+          assertThat(sql).contains("pg_indexes_size(tableoid) > 0");
+          assertThat(sql).containsAnyOf("for share", "for update skip locked");
+          assertThat(sql).doesNotContain("key share", "no key update");
+        })
         .filteredOn(sql -> sql.contains("primacy_fence_slot"))
         .hasSize(4)
-        .allSatisfy(
-            sql ->
-                assertThat(sql)
-                    .contains("s.election = f.election", "limit 1 for update skip locked"));
+        .allSatisfy(sql ->
+            assertThat(sql).contains("s.election = f.election", "limit 1 for update skip locked"));
   }
 
   @Test

@@ -179,10 +179,8 @@ class JdbcFenceTest {
     CountDownLatch running = new CountDownLatch(4);
     List<CompletableFuture<Exception>> streams =
         IntStream.range(0, 4)
-            .mapToObj(
-                i ->
-                    CompletableFuture.supplyAsync(
-                        () -> stream(first, running, over), Ledger.THREADS))
+            .mapToObj(i ->
+                CompletableFuture.supplyAsync(() -> stream(first, running, over), Ledger.THREADS))
             .toList();
     assertTrue(running.await(120, TimeUnit.SECONDS));
     ledger.fence().withPatience(LONG).enter(token(42), "n2");

@@ -193,15 +193,14 @@ class LockFenceTest {
 
     // A transaction that began just after the entry may still count as an earlier one.
     Await.await("the lock ends")
-        .until(
-            () -> {
-              try (Connection connection = ledger.open()) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-                assertThatThrownBy(() -> entry.guard(connection))
-                    .isInstanceOf(first.isHeld() ? SQLException.class : StaleTokenException.class);
-              }
-              return !first.isHeld();
-            });
+        .until(() -> {
+          try (Connection connection = ledger.open()) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            assertThatThrownBy(() -> entry.guard(connection))
+                .isInstanceOf(first.isHeld() ? SQLException.class : StaleTokenException.class);
+          }
+          return !first.isHeld();
+        });
 
     fence1.enter(lock(n1, "a")).transact(writes("next"));
     assertThat(ledger.lines()).containsExactly("1 next");
@@ -311,12 +310,11 @@ class LockFenceTest {
   void aReleaseWaitsForTheTransactionAndPreventsTheNextOne() throws Exception {
     HeldLock lock = lock(n1, "a");
     LockEntry entry = fence1.enter(lock);
-    entry.transact(
-        connection -> {
-          lock.close();
-          assertThat(tryLock(n2, "a", LEASE)).isEmpty();
-          return writes("pinned").in(connection);
-        });
+    entry.transact(connection -> {
+      lock.close();
+      assertThat(tryLock(n2, "a", LEASE)).isEmpty();
+      return writes("pinned").in(connection);
+    });
 
     assertThatThrownBy(() -> entry.transact(writes("released")))
         .isInstanceOf(StaleTokenException.class)

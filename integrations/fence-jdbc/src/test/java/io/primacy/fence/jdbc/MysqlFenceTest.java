@@ -454,13 +454,12 @@ class MysqlFenceTest {
       List<CompletableFuture<Exception>> nodes = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         nodes.add(
-            Ledger.later(
-                () -> {
-                  try (Connection connection = ledger.open()) {
-                    together.await();
-                    JdbcFence.migrate(connection);
-                  }
-                }));
+            Ledger.later(() -> {
+              try (Connection connection = ledger.open()) {
+                together.await();
+                JdbcFence.migrate(connection);
+              }
+            }));
       }
       for (CompletableFuture<Exception> node : nodes) {
         assertEquals(null, node.get());

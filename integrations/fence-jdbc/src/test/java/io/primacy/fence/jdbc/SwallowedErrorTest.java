@@ -60,13 +60,12 @@ class SwallowedErrorTest {
     ledger
         .fence()
         .enter(token(1), "n1")
-        .transact(
-            connection -> {
-              Ledger.write(connection, token(1), "a");
-              execute(connection, "savepoint a");
-              writeAndSwallow(connection);
-              return execute(connection, "rollback to a");
-            });
+        .transact(connection -> {
+          Ledger.write(connection, token(1), "a");
+          execute(connection, "savepoint a");
+          writeAndSwallow(connection);
+          return execute(connection, "rollback to a");
+        });
     assertThat(ledger.lines()).hasSize(1);
     assertThat(log.messages()).isEmpty();
   }

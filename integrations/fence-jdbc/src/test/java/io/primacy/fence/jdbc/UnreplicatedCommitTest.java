@@ -64,13 +64,12 @@ class UnreplicatedCommitTest {
       ledger.await(
           "select from pg_stat_replication where sync_state = 'sync' and state = 'streaming'");
 
-      entry.transact(
-          connection -> {
-            Ledger.write(connection, entry.token(), "booked");
-            connection.commit();
-            connection.close(); // So the fence's own commit fails.
-            return true;
-          });
+      entry.transact(connection -> {
+        Ledger.write(connection, entry.token(), "booked");
+        connection.commit();
+        connection.close(); // So the fence's own commit fails.
+        return true;
+      });
 
       new Ledger(standby.dataSource()).await("select from line");
     }
@@ -103,11 +102,10 @@ class UnreplicatedCommitTest {
   }
 
   private void book() throws Exception {
-    entry.transact(
-        connection -> {
-          Ledger.write(connection, entry.token(), "booked");
-          return true;
-        });
+    entry.transact(connection -> {
+      Ledger.write(connection, entry.token(), "booked");
+      return true;
+    });
   }
 
   private void requireStandby(String names) throws Exception {

@@ -65,11 +65,10 @@ class WipedStoreTest {
       @Override
       public void granted(Leadership leadership, FenceEntry entry) throws Exception {
         log.add("granted " + leadership.token());
-        entry.transact(
-            connection -> {
-              Ledger.write(connection, entry.token(), "wrote");
-              return "";
-            });
+        entry.transact(connection -> {
+          Ledger.write(connection, entry.token(), "wrote");
+          return "";
+        });
       }
 
       @Override

@@ -43,10 +43,9 @@ public final class HistoryChecker {
    */
   public static Duration longestWithoutLeader(List<Event> events, Bounds bounds) {
     return timelines(events).stream()
-        .flatMap(
-            timeline ->
-                new LivenessProperties(bounds, timeline, new ArrayList<>())
-                    .leaderlessPeriods().list().stream())
+        .flatMap(timeline ->
+            new LivenessProperties(bounds, timeline, new ArrayList<>())
+                .leaderlessPeriods().list().stream())
         .map(interval -> Duration.ofNanos(interval.length()))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
@@ -57,14 +56,13 @@ public final class HistoryChecker {
     Map<String, List<Event>> elections = new TreeMap<>();
     events.stream()
         .sorted(Comparator.comparingLong(Event::begin))
-        .forEach(
-            event -> {
-              if (event.kind() == Kind.FAULT_BEGAN || event.kind() == Kind.FAULT_ENDED) {
-                faults.add(event);
-              } else {
-                elections.computeIfAbsent(event.election(), e -> new ArrayList<>()).add(event);
-              }
-            });
+        .forEach(event -> {
+          if (event.kind() == Kind.FAULT_BEGAN || event.kind() == Kind.FAULT_ENDED) {
+            faults.add(event);
+          } else {
+            elections.computeIfAbsent(event.election(), e -> new ArrayList<>()).add(event);
+          }
+        });
     return elections.values().stream()
         .map(electionEvents -> Timeline.of(electionEvents, faults))
         .toList();

@@ -96,15 +96,14 @@ public final class JsonLine {
   private static String unescape(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            escape -> {
-              String code = escape.group(1);
-              String plain =
-                  code != null
-                      ? Character.toString((char) Integer.parseInt(code, 16))
-                      : unescapeLetter(escape.group(2));
-              return Matcher.quoteReplacement(plain);
-            });
+        .replaceAll(escape -> {
+          String code = escape.group(1);
+          String plain =
+              code != null
+                  ? Character.toString((char) Integer.parseInt(code, 16))
+                  : unescapeLetter(escape.group(2));
+          return Matcher.quoteReplacement(plain);
+        });
   }
 
   private static String unescapeLetter(String letter) {

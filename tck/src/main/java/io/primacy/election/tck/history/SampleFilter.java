@@ -50,11 +50,10 @@ public final class SampleFilter {
 
   /** Passes on the latest sample of each leadership. */
   public void flush() {
-    runs.replaceAll(
-        (leadership, run) -> {
-          flush(run);
-          return new Run(run.kind, run.latest, run.latest);
-        });
+    runs.replaceAll((leadership, run) -> {
+      flush(run);
+      return new Run(run.kind, run.latest, run.latest);
+    });
   }
 
   private void flush(Run run) {

@@ -173,13 +173,12 @@ final class SimulatedConnection implements ElectionBackend {
                 failureHandler.accept(
                     new BackendException("No answer within " + context.callTimeout())));
     CompletionStage<T> stage = response;
-    stage.whenComplete(
-        (result, failure) -> {
-          synchronized (this) {
-            openCalls.remove(failureHandler);
-          }
-          timer.close();
-        });
+    stage.whenComplete((result, failure) -> {
+      synchronized (this) {
+        openCalls.remove(failureHandler);
+      }
+      timer.close();
+    });
     Runnable request =
         () -> {
           T result = operation.get();

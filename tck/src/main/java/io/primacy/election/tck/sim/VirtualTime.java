@@ -210,12 +210,11 @@ public final class VirtualTime implements Environment {
     private static final long STUCK_TIMEOUT_SECONDS = 20;
 
     private final ExecutorService threads =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "virtual-callback");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new Thread(task, "virtual-callback");
+          thread.setDaemon(true);
+          return thread;
+        });
     // Released when the running callback ends or parks.
     private final Semaphore yielded = new Semaphore(0);
 

@@ -191,14 +191,13 @@ class RecordsFuzzTest {
   private static List<Directive> lastingDirectives(byte[] bytes) {
     return ElectionRecord.FORMAT.decoder().tryDecode(bytes).stream()
         .flatMap(record -> record.directives().all().stream())
-        .filter(
-            each ->
-                switch (each.kind()) {
-                  case DRAIN -> each.node().equals(Optional.of("n1"));
-                  case PAUSE ->
-                      each.until().orElseThrow() - each.setAt() > Duration.ofMinutes(30).toMillis();
-                  default -> false;
-                })
+        .filter(each ->
+            switch (each.kind()) {
+              case DRAIN -> each.node().equals(Optional.of("n1"));
+              case PAUSE ->
+                  each.until().orElseThrow() - each.setAt() > Duration.ofMinutes(30).toMillis();
+              default -> false;
+            })
         .toList();
   }
 
@@ -262,20 +261,18 @@ class RecordsFuzzTest {
     read.candidates().forEach(entry -> requireLease(entry.leaseMillis(), 1));
     read.directives().all().stream()
         .filter(directive -> directive.kind() == Directive.Kind.PAUSE)
-        .forEach(
-            pause -> {
-              long length = Math.subtractExact(pause.until().orElseThrow(), pause.setAt());
-              assertThat(length)
-                  .as("" + pause)
-                  .isGreaterThan(0)
-                  .isLessThanOrEqualTo(Directive.LONGEST_PAUSE.toMillis());
-            });
+        .forEach(pause -> {
+          long length = Math.subtractExact(pause.until().orElseThrow(), pause.setAt());
+          assertThat(length)
+              .as("" + pause)
+              .isGreaterThan(0)
+              .isLessThanOrEqualTo(Directive.LONGEST_PAUSE.toMillis());
+        });
     read.request()
-        .ifPresent(
-            asked ->
-                assertThat(asked.coolDownMillis())
-                    .as("" + asked)
-                    .isLessThanOrEqualTo(HandoverRequest.MAX_COOL_DOWN.toMillis()));
+        .ifPresent(asked ->
+            assertThat(asked.coolDownMillis())
+                .as("" + asked)
+                .isLessThanOrEqualTo(HandoverRequest.MAX_COOL_DOWN.toMillis()));
   }
 
   private static void requireCount(long count) {

@@ -77,12 +77,11 @@ class VirtualTimeTest {
   @Test
   void aCallbackThatWaitsLetsOthersGoOn() {
     time.newCallbacks("x")
-        .execute(
-            () -> {
-              log.add("waits");
-              time.advance(Duration.ofSeconds(2));
-              log.add("goes on");
-            });
+        .execute(() -> {
+          log.add("waits");
+          time.advance(Duration.ofSeconds(2));
+          log.add("goes on");
+        });
     time.newLoop("y").schedule(Duration.ofSeconds(1), () -> log.add("another"));
 
     time.advance(Duration.ofSeconds(3));
@@ -95,11 +94,10 @@ class VirtualTimeTest {
     Machine machine = SimulatedStore.in(time).machine("a");
     machine
         .newCallbacks("x")
-        .execute(
-            () -> {
-              time.advance(Duration.ofMillis(100));
-              log.add("writes");
-            });
+        .execute(() -> {
+          time.advance(Duration.ofMillis(100));
+          log.add("writes");
+        });
     time.advance(Duration.ofMillis(50));
 
     machine.freeze(Duration.ofSeconds(10));

@@ -50,13 +50,12 @@ final class Bookkeeper implements Component {
 
   private void book(Activation activation, FenceEntry entry) {
     try {
-      entry.transact(
-          connection -> {
-            try (var insert = connection.prepareStatement("INSERT INTO entry (token) VALUES (?)")) {
-              insert.setLong(1, entry.token().value());
-              return insert.executeUpdate();
-            }
-          });
+      entry.transact(connection -> {
+        try (var insert = connection.prepareStatement("INSERT INTO entry (token) VALUES (?)")) {
+          insert.setLong(1, entry.token().value());
+          return insert.executeUpdate();
+        }
+      });
     } catch (Throwable e) { // Anything that escapes would silently cancel the schedule.
       activation.fail(e);
     }

@@ -16,16 +16,15 @@ final class RetryingWorker implements FencedContender.Code {
     Workers.everySecond(
         "contender",
         () ->
-            entry.transact(
-                connection -> {
-                  try (var insert =
-                      connection.prepareStatement(
-                          "insert into entry (worker, token, is_booking) values ('contender', ?, ?)")) {
-                    insert.setLong(1, entry.token().value());
-                    insert.setBoolean(2, leadership.isHeld());
-                    return insert.executeUpdate();
-                  }
-                }));
+            entry.transact(connection -> {
+              try (var insert =
+                  connection.prepareStatement(
+                      "insert into entry (worker, token, is_booking) values ('contender', ?, ?)")) {
+                insert.setLong(1, entry.token().value());
+                insert.setBoolean(2, leadership.isHeld());
+                return insert.executeUpdate();
+              }
+            }));
   }
 
   @Override

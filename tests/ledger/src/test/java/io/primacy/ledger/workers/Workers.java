@@ -101,16 +101,15 @@ public final class Workers {
         coins.tryLock(Set.of("coin"), "flow", Duration.ofSeconds(5)).orElseThrow()) {
       return fence
           .enter(lock)
-          .transact(
-              connection -> {
-                try (var insert =
-                    connection.prepareStatement(
-                        "insert into entry (worker, token, node) values ('locks', ?, ?)")) {
-                  insert.setLong(1, lock.token("coin").value());
-                  insert.setString(2, node);
-                  return insert.executeUpdate();
-                }
-              });
+          .transact(connection -> {
+            try (var insert =
+                connection.prepareStatement(
+                    "insert into entry (worker, token, node) values ('locks', ?, ?)")) {
+              insert.setLong(1, lock.token("coin").value());
+              insert.setString(2, node);
+              return insert.executeUpdate();
+            }
+          });
     }
   }
 

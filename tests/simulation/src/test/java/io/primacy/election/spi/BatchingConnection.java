@@ -112,18 +112,16 @@ public final class BatchingConnection implements ElectionBackend {
 
   private void executeWrites(Map<Call, QueuedWrite> batch, long began) {
     Map<Call, WriteOutcome> outcomes = new LinkedHashMap<>();
-    batch.forEach(
-        (call, write) ->
-            network
-                .write(call.key(), write.expectedVersion(), write.value())
-                .thenAccept(
-                    outcome -> {
-                      outcomes.put(call, outcome);
-                      if (outcomes.size() == batch.size()) {
-                        // A task of its own, because the future would swallow an exception.
-                        machine.schedule(0, () -> endBatch(batch, outcomes, began));
-                      }
-                    }));
+    batch.forEach((call, write) ->
+        network
+            .write(call.key(), write.expectedVersion(), write.value())
+            .thenAccept(outcome -> {
+              outcomes.put(call, outcome);
+              if (outcomes.size() == batch.size()) {
+                // A task of its own, because the future would swallow an exception.
+                machine.schedule(0, () -> endBatch(batch, outcomes, began));
+              }
+            }));
   }
 
   private void endBatch(
@@ -134,13 +132,12 @@ public final class BatchingConnection implements ElectionBackend {
       List.copyOf(writes.keySet()).forEach(this::fail);
     } else {
       Map<String, Long> versions = new HashMap<>();
-      outcomes.forEach(
-          (call, outcome) -> {
-            if (outcome instanceof WriteOutcome.Committed committed) {
-              versions.put(call.key().toString(), committed.version());
-            }
-            call.answer().complete(outcome);
-          });
+      outcomes.forEach((call, outcome) -> {
+        if (outcome instanceof WriteOutcome.Committed committed) {
+          versions.put(call.key().toString(), committed.version());
+        }
+        call.answer().complete(outcome);
+      });
       slow.batchEnded(batch.values(), versions, began, now);
     }
     executeReads();
@@ -151,11 +148,10 @@ public final class BatchingConnection implements ElectionBackend {
     reads.forEach((answer, key) -> network.read(key).thenAccept(answer::complete));
     reads.clear();
     CompletableFuture.allOf(answers)
-        .whenComplete(
-            (none, failure) -> {
-              busy = false;
-              machine.schedule(0, this::work);
-            });
+        .whenComplete((none, failure) -> {
+          busy = false;
+          machine.schedule(0, this::work);
+        });
   }
 
   @Override

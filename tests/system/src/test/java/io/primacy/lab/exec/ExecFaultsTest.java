@@ -64,13 +64,12 @@ class ExecFaultsTest {
       for (int i = 0; i < PAIRS; i++) {
         int number = i;
         pairs.add(
-            threads.submit(
-                () -> {
-                  try (Pair pair = new Pair(number, cluster, store)) {
-                    pair.run();
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              try (Pair pair = new Pair(number, cluster, store)) {
+                pair.run();
+              }
+              return null;
+            }));
       }
       for (Future<?> pair : pairs) {
         pair.get();

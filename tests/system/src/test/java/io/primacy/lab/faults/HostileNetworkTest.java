@@ -102,9 +102,8 @@ class HostileNetworkTest {
 
       assertEquals("leading: " + leader + ", tokens: " + cluster.tokens().subList(0, 1), state);
       assertThat(probes).as(() -> "The leader answered too slowly: " + done).isGreaterThan(20);
-      done.forEach(
-          (attack, rounds) ->
-              assertThat(rounds.get()).as(attack + " was never carried out").isGreaterThan(0));
+      done.forEach((attack, rounds) ->
+          assertThat(rounds.get()).as(attack + " was never carried out").isGreaterThan(0));
       String log = Files.readString(directory.resolve(leader + ".log"));
       for (String refused :
           List.of(
@@ -123,16 +122,15 @@ class HostileNetworkTest {
    */
   private void attackAll(EmbeddedCluster cluster) throws Exception {
     FutureTask<Integer> begin =
-        new FutureTask<>(
-            () -> {
-              Path self = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName();
-              int status =
-                  new ProcessBuilder("renice", "-n", "19", "-p", self.toString()).start().waitFor();
-              for (String name : EmbeddedCluster.ALL) {
-                attack(cluster, name);
-              }
-              return status;
-            });
+        new FutureTask<>(() -> {
+          Path self = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName();
+          int status =
+              new ProcessBuilder("renice", "-n", "19", "-p", self.toString()).start().waitFor();
+          for (String name : EmbeddedCluster.ALL) {
+            attack(cluster, name);
+          }
+          return status;
+        });
     new Thread(begin, "attackers").start();
     assertEquals(0, begin.get(), "of renice");
   }

@@ -135,10 +135,9 @@ class ManualWorkerTest {
   private void beginRound(String node) throws SQLException {
     bank.order(FLOWS_PER_ROUND);
     await(node + " runs a flow")
-        .until(
-            () ->
-                count("pg_stat_activity where wait_event = 'PgSleep' and usename = '" + node + "'")
-                    > 0);
+        .until(() ->
+            count("pg_stat_activity where wait_event = 'PgSleep' and usename = '" + node + "'")
+                > 0);
   }
 
   private void finishRound() {

@@ -188,15 +188,14 @@ final class WorkerCluster implements AutoCloseable {
     await(expected + " own the shards")
         .atMost(LIMIT)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () -> {
-              String status = shell("primacy status --json --config n1.conf 2>/dev/null || true");
-              assertThat(status).contains("\"problems\":[]");
-              JsonNode owned = Json.parse(status).orElseThrow().at("/shard_groups/0/owned");
-              assertThat(NODES.stream().filter(node -> owned.path(node).asInt() > 0))
-                  .as(status)
-                  .containsExactlyElementsOf(expected);
-            });
+        .untilAsserted(() -> {
+          String status = shell("primacy status --json --config n1.conf 2>/dev/null || true");
+          assertThat(status).contains("\"problems\":[]");
+          JsonNode owned = Json.parse(status).orElseThrow().at("/shard_groups/0/owned");
+          assertThat(NODES.stream().filter(node -> owned.path(node).asInt() > 0))
+              .as(status)
+              .containsExactlyElementsOf(expected);
+        });
   }
 
   @Override

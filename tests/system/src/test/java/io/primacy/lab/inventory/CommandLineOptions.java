@@ -56,10 +56,9 @@ final class CommandLineOptions {
     String section = command.qualifiedName();
     command
         .options()
-        .forEach(
-            option ->
-                Stream.of(option.names())
-                    .forEach(name -> entries.add(entry(section, name, option, "="))));
+        .forEach(option ->
+            Stream.of(option.names())
+                .forEach(name -> entries.add(entry(section, name, option, "="))));
     List<? extends ArgSpec> arguments = command.positionalParameters();
     for (int i = 0; i < arguments.size(); i++) {
       entries.add(entry(section, "argument " + (i + 1), arguments.get(i), ": "));

@@ -29,9 +29,8 @@ record Entry(String section, String text) implements Comparable<Entry> {
   /** Moves entries that all sections have into a section of their own. */
   static Set<Entry> groupCommon(Set<Entry> entries, String name) {
     Map<String, Set<String>> sections = new TreeMap<>();
-    entries.forEach(
-        entry ->
-            sections.computeIfAbsent(entry.section(), key -> new TreeSet<>()).add(entry.text()));
+    entries.forEach(entry ->
+        sections.computeIfAbsent(entry.section(), key -> new TreeSet<>()).add(entry.text()));
     Set<String> common = new TreeSet<>();
     entries.forEach(entry -> common.add(entry.text()));
     sections.values().forEach(common::retainAll);

@@ -95,18 +95,17 @@ final class InventoryFile {
               + identify(entries)
               + ". Write '- ' before an entry, and '  # ' with the reason behind it.");
     }
-    entries.forEach(
-        (entry, status) -> {
-          if (status.state() == State.RELEASED && !isKept(entry, build)) {
-            found.add(
-                sections.contains(entry.section())
-                    ? losses.ofEntry(entry.section(), entry.text()) + replacements(entry, build)
-                    : losses.ofSection(entry.section()));
-          }
-          if (status.state() == State.REMOVED && status.reason().isEmpty()) {
-            found.add("'- " + entry.text() + "' has no reason. Append '" + REASON + "' and why.");
-          }
-        });
+    entries.forEach((entry, status) -> {
+      if (status.state() == State.RELEASED && !isKept(entry, build)) {
+        found.add(
+            sections.contains(entry.section())
+                ? losses.ofEntry(entry.section(), entry.text()) + replacements(entry, build)
+                : losses.ofSection(entry.section()));
+      }
+      if (status.state() == State.REMOVED && status.reason().isEmpty()) {
+        found.add("'- " + entry.text() + "' has no reason. Append '" + REASON + "' and why.");
+      }
+    });
     for (Entry entry : build) {
       if (isNewDemand(entry)) {
         found.add(losses.ofDemand(entry.section(), entry.text()));
@@ -152,16 +151,13 @@ final class InventoryFile {
     Map<Entry, Status> released = new TreeMap<>();
     update(build)
         .entries
-        .forEach(
-            (entry, status) -> {
-              boolean isRelaxed =
-                  status.state() == State.RELEASED
-                      && !build.contains(entry)
-                      && isKept(entry, build);
-              released.put(
-                  isRelaxed ? entry.unrestricted() : entry,
-                  status.state() == State.NEW ? new Status(State.RELEASED, "") : status);
-            });
+        .forEach((entry, status) -> {
+          boolean isRelaxed =
+              status.state() == State.RELEASED && !build.contains(entry) && isKept(entry, build);
+          released.put(
+              isRelaxed ? entry.unrestricted() : entry,
+              status.state() == State.NEW ? new Status(State.RELEASED, "") : status);
+        });
     return new InventoryFile(identify(released), released);
   }
 

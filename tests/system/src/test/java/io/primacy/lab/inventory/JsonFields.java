@@ -22,9 +22,8 @@ final class JsonFields {
 
   Set<Entry> entries() {
     Set<Entry> entries = new TreeSet<>();
-    types.forEach(
-        (section, fields) ->
-            fields.forEach((field, type) -> entries.add(new Entry(section, field + ": " + type))));
+    types.forEach((section, fields) ->
+        fields.forEach((field, type) -> entries.add(new Entry(section, field + ": " + type))));
     return entries;
   }
 
@@ -32,12 +31,11 @@ final class JsonFields {
     if (value.isObject()) {
       value
           .properties()
-          .forEach(
-              each ->
-                  add(
-                      section,
-                      field.isEmpty() ? each.getKey() : field + "." + each.getKey(),
-                      each.getValue()));
+          .forEach(each ->
+              add(
+                  section,
+                  field.isEmpty() ? each.getKey() : field + "." + each.getKey(),
+                  each.getValue()));
     } else if (value.isArray()) {
       value.forEach(each -> add(section, field + "[]", each));
     } else {

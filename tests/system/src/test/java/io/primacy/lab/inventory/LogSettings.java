@@ -30,12 +30,11 @@ final class LogSettings {
         LoggerContext before = configure(new Properties());
         configure(changed).getLoggerList().stream()
             .filter(logger -> "TRACE".equals(String.valueOf(logger.getLevel())))
-            .forEach(
-                logger -> {
-                  String level = before.getLogger(logger.getName()).getLevel() + "";
-                  String text = name + ": " + logger.getName() + ", " + level + " by default";
-                  entries.add(new Entry("Java properties", text));
-                });
+            .forEach(logger -> {
+              String level = before.getLogger(logger.getName()).getLevel() + "";
+              String text = name + ": " + logger.getName() + ", " + level + " by default";
+              entries.add(new Entry("Java properties", text));
+            });
       }
     }
     return entries;
@@ -58,12 +57,11 @@ final class LogSettings {
 
   private static Properties withoutLog(Properties system) {
     Properties others = new Properties();
-    system.forEach(
-        (name, value) -> {
-          if (!String.valueOf(name).startsWith("primacy.log")) {
-            others.put(name, value);
-          }
-        });
+    system.forEach((name, value) -> {
+      if (!String.valueOf(name).startsWith("primacy.log")) {
+        others.put(name, value);
+      }
+    });
     return others;
   }
 }

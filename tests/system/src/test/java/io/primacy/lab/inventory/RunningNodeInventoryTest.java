@@ -195,12 +195,11 @@ class RunningNodeInventoryTest {
     METRIC
         .matcher(text)
         .results()
-        .forEach(
-            metric -> {
-              String labels = metric.group(2) == null ? "" : metric.group(2);
-              String names = labels.replaceAll("=\"(?:[^\"\\\\]|\\\\.)*\"", "");
-              entries.add(new Entry("metrics", metric.group(1) + names));
-            });
+        .forEach(metric -> {
+          String labels = metric.group(2) == null ? "" : metric.group(2);
+          String names = labels.replaceAll("=\"(?:[^\"\\\\]|\\\\.)*\"", "");
+          entries.add(new Entry("metrics", metric.group(1) + names));
+        });
   }
 
   /* Lines without their values, for example: election= node= token= from= to= reason="" */
@@ -208,16 +207,15 @@ class RunningNodeInventoryTest {
     LOG_LINE
         .matcher(text)
         .results()
-        .forEach(
-            line -> {
-              String message =
-                  line.group(2)
-                      .replaceAll("\\d[\\d.]*", "N")
-                      .replaceAll("/\\w+/\\w+", "/KIND/NAME")
-                      .replaceAll("\"(?:[^\"\\\\]|\\\\.)*\"", "\"\"");
-              entries.add(
-                  new Entry("logger " + line.group(1), message.replaceAll("=[^\"\\s]\\S*", "=")));
-            });
+        .forEach(line -> {
+          String message =
+              line.group(2)
+                  .replaceAll("\\d[\\d.]*", "N")
+                  .replaceAll("/\\w+/\\w+", "/KIND/NAME")
+                  .replaceAll("\"(?:[^\"\\\\]|\\\\.)*\"", "\"\"");
+          entries.add(
+              new Entry("logger " + line.group(1), message.replaceAll("=[^\"\\s]\\S*", "=")));
+        });
   }
 
   private static void addManagedBeans(Set<Entry> entries) throws JMException {

@@ -70,12 +70,11 @@ class DatabaseUrlsTest {
     assertThat(sources())
         .filteredOn(text -> urls(OF_A_POOL, text).anyMatch(url -> url.contains(",")))
         .isNotEmpty()
-        .allSatisfy(
-            text ->
-                assertThat(text)
-                    .contains(OPTIONS + "&connectTimeout=3&")
-                    .containsPattern("(?i)hikari.validation-?timeout\\D+1000\\b")
-                    .containsPattern("(?i)hikari.initialization-?fail-?timeout"));
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains(OPTIONS + "&connectTimeout=3&")
+                .containsPattern("(?i)hikari.validation-?timeout\\D+1000\\b")
+                .containsPattern("(?i)hikari.initialization-?fail-?timeout"));
   }
 
   @Test
@@ -86,12 +85,11 @@ class DatabaseUrlsTest {
       assertThat(urls(OF_A_POOL))
           .filteredOn(DatabaseUrlsTest::isPostgres)
           .isNotEmpty()
-          .allSatisfy(
-              url -> {
-                execute(withOptionsOf(url, primary), "select 1");
-                assertThatThrownBy(() -> execute(withOptionsOf(url, standby), "select 1"))
-                    .hasMessageContaining("targetServerType");
-              });
+          .allSatisfy(url -> {
+            execute(withOptionsOf(url, primary), "select 1");
+            assertThatThrownBy(() -> execute(withOptionsOf(url, standby), "select 1"))
+                .hasMessageContaining("targetServerType");
+          });
     }
   }
 

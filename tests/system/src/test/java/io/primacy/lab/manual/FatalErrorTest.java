@@ -23,10 +23,9 @@ class FatalErrorTest {
     assertThat(Snippet.in(Snippet.ROOT))
         .filteredOn(example -> example.text().contains(".failed()"))
         .isNotEmpty()
-        .allSatisfy(
-            example ->
-                assertThat(example.text())
-                    .containsPattern("try \\((Elections |elections;|PrimacyService )"));
+        .allSatisfy(example ->
+            assertThat(example.text())
+                .containsPattern("try \\((Elections |elections;|PrimacyService )"));
   }
 
   @ParameterizedTest

@@ -119,11 +119,10 @@ class ManualExamplesTest {
         servers.connect(scenario);
       }
       FutureTask<Void> result =
-          new FutureTask<>(
-              () -> {
-                scenario.run();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            scenario.run();
+            return null;
+          });
       OwnThread.start(result);
       tests.add(
           dynamicTest(

@@ -55,12 +55,11 @@ record Scenario(ExampleNode first, ExampleNode second) {
 
   private void expect(String what, Callable<Boolean> condition) {
     await(what)
-        .until(
-            () -> {
-              boolean holds = condition.call();
-              first.requireNoOtherFailure();
-              second.requireNoOtherFailure();
-              return holds;
-            });
+        .until(() -> {
+          boolean holds = condition.call();
+          first.requireNoOtherFailure();
+          second.requireNoOtherFailure();
+          return holds;
+        });
   }
 }

@@ -98,9 +98,8 @@ class ChangeVotersTest {
     void addAsMoveFrom(String node) throws IOException {
       List<String> lines = new ArrayList<>(List.of("primacy.election.move-from.provider = raft"));
       settings(node)
-          .forEach(
-              (key, value) ->
-                  lines.add("primacy.election.move-from.raft.%s = \"%s\"".formatted(key, value)));
+          .forEach((key, value) ->
+              lines.add("primacy.election.move-from.raft.%s = \"%s\"".formatted(key, value)));
       Files.write(cluster.configFile(node), lines, StandardOpenOption.APPEND);
     }
   }
@@ -219,14 +218,13 @@ class ChangeVotersTest {
     Consumer<String> output =
         line ->
             Json.parse(line)
-                .ifPresent(
-                    event -> {
-                      String name = event.path("event").asText();
-                      cluster.timeline().add(at -> new Timeline.NodeEvent(at, voter, name, event));
-                      if (name.equals("votes") || name.equals("candidate")) {
-                        ready.add(voter);
-                      }
-                    });
+                .ifPresent(event -> {
+                  String name = event.path("event").asText();
+                  cluster.timeline().add(at -> new Timeline.NodeEvent(at, voter, name, event));
+                  if (name.equals("votes") || name.equals("candidate")) {
+                    ready.add(voter);
+                  }
+                });
     return new ClusterProcess(
         cluster, voter, System.getProperty("java.class.path"), command, "", output);
   }

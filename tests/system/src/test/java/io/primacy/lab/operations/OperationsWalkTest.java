@@ -175,9 +175,8 @@ class OperationsWalkTest {
     for (String page : List.of("maintenance.md", "runbooks.md")) {
       // The test stores know the nodes by other names than the hot/cold example does.
       Files.readAllLines(Path.of("..", "..", "docs", "operate", page))
-          .forEach(
-              line ->
-                  lines.add(line.replaceAll("\\bbig\\b", "n1").replaceAll("\\bsmall\\b", "n2")));
+          .forEach(line ->
+              lines.add(line.replaceAll("\\bbig\\b", "n1").replaceAll("\\bsmall\\b", "n2")));
     }
     for (String line : lines) {
       if (line.startsWith("```")) {

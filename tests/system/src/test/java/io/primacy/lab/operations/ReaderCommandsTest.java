@@ -198,9 +198,8 @@ class ReaderCommandsTest {
   private static void requireFound(String finding, Path config) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(run(config, "doctor").out().replaceAll("\\s+", " ")).contains(finding));
+        .untilAsserted(() ->
+            assertThat(run(config, "doctor").out().replaceAll("\\s+", " ")).contains(finding));
   }
 
   private static Answer run(Path config, String... command) {

@@ -161,20 +161,16 @@ class RepairCommandTest {
         visitor.provider().open(visitor.backendContext(Environment.system()))) {
       await(key + " is written between two renewals")
           .atMost(LIMIT)
-          .until(
-              () -> {
-                Optional<StoredRecord> found =
-                    backend
-                        .read(key)
-                        .toCompletableFuture()
-                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                WriteOutcome outcome =
-                    backend
-                        .write(key, found.orElseThrow().version(), "something else".getBytes(UTF_8))
-                        .toCompletableFuture()
-                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                return outcome instanceof WriteOutcome.Committed;
-              });
+          .until(() -> {
+            Optional<StoredRecord> found =
+                backend.read(key).toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            WriteOutcome outcome =
+                backend
+                    .write(key, found.orElseThrow().version(), "something else".getBytes(UTF_8))
+                    .toCompletableFuture()
+                    .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            return outcome instanceof WriteOutcome.Committed;
+          });
     }
   }
 }

@@ -102,10 +102,9 @@ class TakenPortTest {
 
     assertEquals(refused, start("witness", provider, "primacy.http.port = " + http));
     await("the voter has closed, which continues in the background after a call timeout")
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().contains(provider + "-close")));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().contains(provider + "-close")));
     // A second start gives the same error: the first one has released its ports and its log.
     assertEquals(refused, start("witness", provider, "primacy.http.port = " + http));
   }

@@ -80,14 +80,13 @@ class TortureTest {
         lines.stream().filter(line -> line.path("event").asText().equals("window")).toList();
     assertThat(windows.size()).as(windows::toString).isGreaterThanOrEqualTo(2);
     return windows.stream()
-        .filter(
-            window -> {
-              List<String> faults = new ArrayList<>();
-              window.path("faults").forEach(fault -> faults.add(fault.path("fault").asText()));
-              int number = window.path("number").asInt();
-              return !faults.equals(
-                  schedule.window(number).faults().stream().map(Fault::text).toList());
-            })
+        .filter(window -> {
+          List<String> faults = new ArrayList<>();
+          window.path("faults").forEach(fault -> faults.add(fault.path("fault").asText()));
+          int number = window.path("number").asInt();
+          return !faults.equals(
+              schedule.window(number).faults().stream().map(Fault::text).toList());
+        })
         .count();
   }
 

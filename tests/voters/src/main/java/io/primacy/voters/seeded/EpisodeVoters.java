@@ -199,12 +199,11 @@ final class EpisodeVoters implements AutoCloseable {
   }
 
   private void noteAdmissions() {
-    running.forEach(
-        (id, run) -> {
-          if (run.voter.isAdmitted()) {
-            admitted.add(id);
-          }
-        });
+    running.forEach((id, run) -> {
+      if (run.voter.isAdmitted()) {
+        admitted.add(id);
+      }
+    });
   }
 
   void stallDisk(String id) {
@@ -254,10 +253,9 @@ final class EpisodeVoters implements AutoCloseable {
         () -> {
           waiting
               .entrySet()
-              .removeIf(
-                  goal ->
-                      goal.getKey().writes.get() >= goal.getValue()
-                          && goal.getKey().voter.isAdmitted());
+              .removeIf(goal ->
+                  goal.getKey().writes.get() >= goal.getValue()
+                      && goal.getKey().voter.isAdmitted());
           // The others make way, because on a busy machine the slowest voter loses every race.
           runs(voters)
               .forEach(run -> run.resting = !waiting.isEmpty() && !waiting.containsKey(run));

@@ -106,14 +106,13 @@ final class Invariants {
     of(voter)
         .acknowledged
         .headMap(term)
-        .forEach(
-            (earlier, index) -> {
-              long needed = Math.min(index, committedBy(earlier));
-              if (lastIndex < needed) {
-                trace.violated(
-                    "%s votes without entry %d, which it acknowledged".formatted(voter, needed));
-              }
-            });
+        .forEach((earlier, index) -> {
+          long needed = Math.min(index, committedBy(earlier));
+          if (lastIndex < needed) {
+            trace.violated(
+                "%s votes without entry %d, which it acknowledged".formatted(voter, needed));
+          }
+        });
   }
 
   private void uses(String voter, long term) {

@@ -50,13 +50,12 @@ final class Links implements AutoCloseable {
     long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
     queues
         .computeIfAbsent(List.of(from, to), link -> Executors.newSingleThreadExecutor())
-        .execute(
-            () -> {
-              for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-              }
-              deliver.run();
-            });
+        .execute(() -> {
+          for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+          }
+          deliver.run();
+        });
     return true;
   }
 

@@ -10,11 +10,8 @@ record Pair(String master, String standby) {
 
   static List<Pair> all() {
     return SITES.stream()
-        .flatMap(
-            master ->
-                SITES.stream()
-                    .filter(site -> !site.equals(master))
-                    .map(site -> new Pair(master, site)))
+        .flatMap(master ->
+            SITES.stream().filter(site -> !site.equals(master)).map(site -> new Pair(master, site)))
         .toList();
   }
 

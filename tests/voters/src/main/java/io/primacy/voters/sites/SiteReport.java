@@ -40,10 +40,8 @@ record SiteReport(boolean leadsStore, boolean connected, List<Work> work) {
           lines.stream()
               .skip(2)
               .map(line -> line.split(" ", -1))
-              .map(
-                  w ->
-                      new Work(
-                          w[0], Long.parseLong(w[1]), Long.parseLong(w[2]), Long.parseLong(w[3])))
+              .map(w ->
+                  new Work(w[0], Long.parseLong(w[1]), Long.parseLong(w[2]), Long.parseLong(w[3])))
               .toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -53,14 +53,15 @@ final class AdvisoryLockFailover extends Measurement {
   @Override
   String about() {
     return """
-        The standby waits in `pg_advisory_lock`, and the leader sends `select 1` four times per \
-        lease. *With timeouts*, `idle_session_timeout` is one lease, and the leader stops if an \
-        answer takes half a lease. *Failover* runs from the fault until the standby leads; a run \
-        without one within %d s counts as *no new leader*, and *Values* is the number of such \
-        runs. *Two leaders* is how long both \
-        processes believe that they lead, not counting the freeze, which ends with the failover. \
-        For the lost network, a proxy drops all data and hides closed connections. TCP \
-        keepalives, which Linux begins after two hours by default, are not measured."""
+    The standby waits in `pg_advisory_lock`, and the leader sends `select 1` four times per \
+    lease. *With timeouts*, `idle_session_timeout` is one lease, and the leader stops if an \
+    answer takes half a lease. *Failover* runs from the fault until the standby leads; a run \
+    without one within %d s counts as *no new leader*, and *Values* is the number of such \
+    runs. *Two leaders* is how long both \
+    processes believe that they lead, not counting the freeze, which ends with the failover. \
+    For the lost network, a proxy drops all data and hides closed connections. TCP \
+    keepalives, which Linux begins after two hours by default, are not measured.\
+    """
         .formatted(LIMIT.toSeconds());
   }
 

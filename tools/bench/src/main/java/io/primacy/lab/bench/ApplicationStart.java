@@ -56,13 +56,14 @@ final class ApplicationStart extends Measurement {
   @Override
   String about() {
     return """
-        The application of the Spring Boot quick start, \
-        which also reads its database at start-up, with Java's \
-        default options. The time runs from the start of the process until the application is \
-        ready, or with Primacy until its first leadership, for which it creates its tables. Each \
-        start has a new process and a database without those tables. The difference comes from \
-        loading about 1,250 more classes, from Spring's analysis of the beans and its proxy for \
-        `@LeaderOnly`, and from connecting, creating the tables and claiming the election.""";
+    The application of the Spring Boot quick start, \
+    which also reads its database at start-up, with Java's \
+    default options. The time runs from the start of the process until the application is \
+    ready, or with Primacy until its first leadership, for which it creates its tables. Each \
+    start has a new process and a database without those tables. The difference comes from \
+    loading about 1,250 more classes, from Spring's analysis of the beans and its proxy for \
+    `@LeaderOnly`, and from connecting, creating the tables and claiming the election.\
+    """;
   }
 
   @Override

@@ -55,11 +55,10 @@ final class BenchSettings {
 
   /** Stores a result, and updates the pages. */
   void store(Result result) {
-    write(
-        folder -> {
-          folder.write(result);
-          writePages(folder);
-        });
+    write(folder -> {
+      folder.write(result);
+      writePages(folder);
+    });
   }
 
   /** Writes the page of the folder, and after a full run the tables that quote it. */

@@ -54,10 +54,11 @@ public final class CostOfCalls extends Measurement {
   @Override
   String about() {
     return """
-        Average times from JMH. Primacy's `isHeld()` reads two clocks to check the lease. \
-        LeaderLatch's `hasLeadership()` returns a field, which is much faster but can be stale \
-        after a pause of the process. JMH divides the allocation of the whole process by the \
-        number of calls, so a fraction of a byte means that the call allocates nothing.""";
+    Average times from JMH. Primacy's `isHeld()` reads two clocks to check the lease. \
+    LeaderLatch's `hasLeadership()` returns a field, which is much faster but can be stale \
+    after a pause of the process. JMH divides the allocation of the whole process by the \
+    number of calls, so a fraction of a byte means that the call allocates nothing.\
+    """;
   }
 
   @Override

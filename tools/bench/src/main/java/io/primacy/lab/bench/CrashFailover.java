@@ -33,10 +33,11 @@ final class CrashFailover extends Measurement {
   @Override
   String about() {
     return """
-        The leader gets `kill -9` at a random moment; the time runs until the first action of \
-        the next leader. Most of it is the rest of the lease or session. A supervisor (`primacy \
-        run --supervised`) closes the session at once, but only if its machine survives. Curator \
-        has no counterpart to it.""";
+    The leader gets `kill -9` at a random moment; the time runs until the first action of \
+    the next leader. Most of it is the rest of the lease or session. A supervisor (`primacy \
+    run --supervised`) closes the session at once, but only if its machine survives. Curator \
+    has no counterpart to it.\
+    """;
   }
 
   @Override

@@ -59,25 +59,22 @@ final class CrowdParticipant extends Participant {
     /** Arguments: backend, library, service, node, session in milliseconds, number of elections. */
     public static void main(String[] arguments) {
       readCommands(command -> {}, () -> Runtime.getRuntime().halt(0));
-      runAndExit(
-          () -> {
-            ElectionLibrary.Client client =
-                ElectionLibraries.named(Backend.valueOf(arguments[0]), arguments[1])
-                    .connect(
-                        arguments[2],
-                        arguments[3],
-                        Duration.ofMillis(Long.parseLong(arguments[4])));
-            LeaderTask task = LeaderTask.onStart(() -> print(LEADS, System.nanoTime()));
-            List<ElectionLibrary.Candidate> candidates = new ArrayList<>();
-            for (int i = 0; i < Integer.parseInt(arguments[5]); i++) {
-              candidates.add(client.campaign("crowd" + i, task));
-            }
-            for (ElectionLibrary.Candidate candidate : candidates) {
-              candidate.awaitRecorded();
-            }
-            print(CANDIDATE);
-            Thread.currentThread().join();
-          });
+      runAndExit(() -> {
+        ElectionLibrary.Client client =
+            ElectionLibraries.named(Backend.valueOf(arguments[0]), arguments[1])
+                .connect(
+                    arguments[2], arguments[3], Duration.ofMillis(Long.parseLong(arguments[4])));
+        LeaderTask task = LeaderTask.onStart(() -> print(LEADS, System.nanoTime()));
+        List<ElectionLibrary.Candidate> candidates = new ArrayList<>();
+        for (int i = 0; i < Integer.parseInt(arguments[5]); i++) {
+          candidates.add(client.campaign("crowd" + i, task));
+        }
+        for (ElectionLibrary.Candidate candidate : candidates) {
+          candidate.awaitRecorded();
+        }
+        print(CANDIDATE);
+        Thread.currentThread().join();
+      });
     }
   }
 }

@@ -33,20 +33,21 @@ abstract class DatabaseElections extends BackendComparison {
   @Override
   String about() {
     return """
-        Handover, failover and late writes are measured as on ZooKeeper, between two processes, \
-        with the election in the database. *With fence*, a new leader also records its token \
-        with `fence-jdbc` before it starts. JdbcLockRegistry runs under Spring Integration's \
-        LockRegistryLeaderInitiator with its default intervals, so its standby polls every \
-        100 ms; a shorter interval would trade more queries for a faster handover. ShedLock is \
-        not an election library: a loop of the benchmark tries its lock every %d ms, and extends \
-        it four times per lease. That interval determines its handover time and its idle load, \
-        so these rows have no result.
+    Handover, failover and late writes are measured as on ZooKeeper, between two processes, \
+    with the election in the database. *With fence*, a new leader also records its token \
+    with `fence-jdbc` before it starts. JdbcLockRegistry runs under Spring Integration's \
+    LockRegistryLeaderInitiator with its default intervals, so its standby polls every \
+    100 ms; a shorter interval would trade more queries for a faster handover. ShedLock is \
+    not an election library: a loop of the benchmark tries its lock every %d ms, and extends \
+    it four times per lease. That interval determines its handover time and its idle load, \
+    so these rows have no result.
 
-        After a crash, JdbcLockRegistry has a head start. Both renew every 500 ms, but its lock \
-        expires one lease after the holder's timestamp, so it needs synchronized clocks. Primacy's \
-        standby counts the lease from when it sees the renewal, up to 125 ms later, adds a safety \
-        margin of 40 ms, and then closes the session before it claims the election. The moment of \
-        the crash moves each value by up to 500 ms, so a run can show a tie or a loss."""
+    After a crash, JdbcLockRegistry has a head start. Both renew every 500 ms, but its lock \
+    expires one lease after the holder's timestamp, so it needs synchronized clocks. Primacy's \
+    standby counts the lease from when it sees the renewal, up to 125 ms later, adds a safety \
+    margin of 40 ms, and then closes the session before it claims the election. The moment of \
+    the crash moves each value by up to 500 ms, so a run can show a tie or a loss.\
+    """
         .formatted(LockTableLibrary.RETRY.toMillis());
   }
 

@@ -26,9 +26,10 @@ final class FailoverOfMany extends Measurement {
   @Override
   String about() {
     return """
-        One process leads %s elections over one ZooKeeper connection, and a second one is a \
-        candidate in all of them. The time runs from `kill -9` until the second one leads the \
-        last election."""
+    One process leads %s elections over one ZooKeeper connection, and a second one is a \
+    candidate in all of them. The time runs from `kill -9` until the second one leads the \
+    last election.\
+    """
         .formatted(Figure.format(COUNT));
   }
 

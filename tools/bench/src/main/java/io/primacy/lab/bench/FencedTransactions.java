@@ -88,13 +88,14 @@ final class FencedTransactions extends Measurement {
   @Override
   String about() {
     return """
-        One connection to a PostgreSQL server that flushes each commit. The variants take turns \
-        in blocks of %d transactions, and each value is the mean of a block. *TPC-B* has the \
-        five statements of `pgbench`. A fence must lock a row until the commit; *%s* shows what \
-        that alone costs: `select ... for share` in the same round trip as the commit, without \
-        any check. In the rows with a number of connections, these connections share blocks of \
-        %d transactions on %d branches, and each value is the duration of a block divided by its \
-        transactions. *%s* is what `@LeaderOnly(fenced = true)` sends to the database."""
+    One connection to a PostgreSQL server that flushes each commit. The variants take turns \
+    in blocks of %d transactions, and each value is the mean of a block. *TPC-B* has the \
+    five statements of `pgbench`. A fence must lock a row until the commit; *%s* shows what \
+    that alone costs: `select ... for share` in the same round trip as the commit, without \
+    any check. In the rows with a number of connections, these connections share blocks of \
+    %d transactions on %d branches, and each value is the duration of a block divided by its \
+    transactions. *%s* is what `@LeaderOnly(fenced = true)` sends to the database.\
+    """
         .formatted(BLOCK, Fence.ROW.title, SHARED_BLOCK, BRANCHES, Fence.GUARD.title);
   }
 
@@ -194,9 +195,8 @@ final class FencedTransactions extends Measurement {
         times.put(fence, bank.block(fence));
       }
       if (round >= 0) {
-        times.forEach(
-            (fence, time) ->
-                samples.add(fence.title, timeWith(connections), "ms", time / SHARED_BLOCK));
+        times.forEach((fence, time) ->
+            samples.add(fence.title, timeWith(connections), "ms", time / SHARED_BLOCK));
         double share =
             100 * requireNonNull(times.get(Fence.NONE)) / requireNonNull(times.get(Fence.GUARD));
         samples.add(Fence.GUARD.title, shareWith(connections), "%", share);
@@ -278,10 +278,8 @@ final class FencedTransactions extends Measurement {
     double block(Fence fence) throws Exception {
       List<Callable<Double>> shares = new ArrayList<>();
       for (Teller teller : tellers) {
-        shares.add(
-            () ->
-                teller.block(
-                    fence, () -> teller.transfer(BRANCHES), SHARED_BLOCK / tellers.size()));
+        shares.add(() ->
+            teller.block(fence, () -> teller.transfer(BRANCHES), SHARED_BLOCK / tellers.size()));
       }
       long begun = System.nanoTime();
       for (Future<Double> share : threads.invokeAll(shares)) {

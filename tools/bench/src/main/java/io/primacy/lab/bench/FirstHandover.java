@@ -63,16 +63,15 @@ final class FirstHandover {
       ElectionLibrary library, String service, String election, Path folder) {
     return new Contest(
         library,
-        new Pair<>(
-            node ->
-                new LibraryParticipant(
-                    library,
-                    service,
-                    election + "-" + node,
-                    SESSION,
-                    election,
-                    Behavior.PLAIN,
-                    folder)));
+        new Pair<>(node ->
+            new LibraryParticipant(
+                library,
+                service,
+                election + "-" + node,
+                SESSION,
+                election,
+                Behavior.PLAIN,
+                folder)));
   }
 
   private static OptionalLong handOver(Pair<LibraryParticipant> pair) throws Exception {

@@ -52,13 +52,14 @@ final class Jobs extends Measurement {
   @Override
   String about() {
     return """
-        Two instances of a Spring Boot application on PostgreSQL have a job that is due every \
-        second and returns immediately, for %d seconds. Primacy's `@LeaderOnly` keeps the job on one \
-        instance, while ShedLock lets either instance take each run; neither is better in \
-        itself. *ShedLock* follows the example in its README that runs a job at most once per \
-        due time, with `lockAtMostFor` and `lockAtLeastFor` at 14/15 of the period. *Without \
-        lockAtLeastFor* is the first example there. The lease of ShedLock is its \
-        `lockAtMostFor`."""
+    Two instances of a Spring Boot application on PostgreSQL have a job that is due every \
+    second and returns immediately, for %d seconds. Primacy's `@LeaderOnly` keeps the job on one \
+    instance, while ShedLock lets either instance take each run; neither is better in \
+    itself. *ShedLock* follows the example in its README that runs a job at most once per \
+    due time, with `lockAtMostFor` and `lockAtLeastFor` at 14/15 of the period. *Without \
+    lockAtLeastFor* is the first example there. The lease of ShedLock is its \
+    `lockAtMostFor`.\
+    """
         .formatted(RUNS);
   }
 

@@ -85,14 +85,12 @@ final class JvmStatistics {
   static List<String> busySince(Map<Long, Long> before) {
     TreeSet<String> busy = new TreeSet<>();
     processorTimes()
-        .forEach(
-            (id, time) -> {
-              ThreadInfo thread = THREADS.getThreadInfo(id); // Null if the thread has ended.
-              if (thread != null
-                  && time - before.getOrDefault(id, time) >= OBSERVED.toNanos() / 4) {
-                busy.add(thread.getThreadName());
-              }
-            });
+        .forEach((id, time) -> {
+          ThreadInfo thread = THREADS.getThreadInfo(id); // Null if the thread has ended.
+          if (thread != null && time - before.getOrDefault(id, time) >= OBSERVED.toNanos() / 4) {
+            busy.add(thread.getThreadName());
+          }
+        });
     return List.copyOf(busy);
   }
 

@@ -42,9 +42,10 @@ final class KubernetesElections extends BackendComparison {
   @Override
   String about() {
     return """
-        Two processes and one API server with one etcd; times are measured as on ZooKeeper. The \
-        renew deadline and the retry period of fabric8's LeaderElector have the proportions of \
-        its documentation. *Requests* are those for Lease objects during one lease.""";
+    Two processes and one API server with one etcd; times are measured as on ZooKeeper. The \
+    renew deadline and the retry period of fabric8's LeaderElector have the proportions of \
+    its documentation. *Requests* are those for Lease objects during one lease.\
+    """;
   }
 
   @Override

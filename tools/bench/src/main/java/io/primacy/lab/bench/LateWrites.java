@@ -47,12 +47,13 @@ final class LateWrites extends Measurement {
   @Override
   String about() {
     return """
-        The election is on ZooKeeper, and the leader writes to PostgreSQL in a loop: it asks its \
-        library whether it leads, inserts a row, works for %d ms, commits, and waits for %1$d \
-        ms. It is frozen until another process leads. A *late write* is a transaction that it \
-        commits after that. Primacy checks the lease on every call, so only the open transaction \
-        can still commit; `fence-jdbc` rejects that one too. A fence that you write yourself \
-        could do the same for LeaderLatch."""
+    The election is on ZooKeeper, and the leader writes to PostgreSQL in a loop: it asks its \
+    library whether it leads, inserts a row, works for %d ms, commits, and waits for %1$d \
+    ms. It is frozen until another process leads. A *late write* is a transaction that it \
+    commits after that. Primacy checks the lease on every call, so only the open transaction \
+    can still commit; `fence-jdbc` rejects that one too. A fence that you write yourself \
+    could do the same for LeaderLatch.\
+    """
         .formatted(LibraryParticipant.TRANSACTION.toMillis());
   }
 

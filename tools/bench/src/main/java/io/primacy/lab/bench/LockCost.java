@@ -76,12 +76,13 @@ final class LockCost extends Measurement {
   @Override
   String about() {
     return """
-        The cost of one lock and its release, as the mean of a block of %d. One thread in each \
-        node locks and releases as fast as it can. A proxy counts the statements, except those \
-        that begin, configure or end a transaction, and the traffic in both directions. The \
-        figures include Primacy's renewals and the polling of both libraries, whose share is \
-        larger on a slow or busy machine. Idle nodes are measured for one lease; \
-        `JdbcLockRegistry` then sends nothing, and lets its locks expire."""
+    The cost of one lock and its release, as the mean of a block of %d. One thread in each \
+    node locks and releases as fast as it can. A proxy counts the statements, except those \
+    that begin, configure or end a transaction, and the traffic in both directions. The \
+    figures include Primacy's renewals and the polling of both libraries, whose share is \
+    larger on a slow or busy machine. Idle nodes are measured for one lease; \
+    `JdbcLockRegistry` then sends nothing, and lets its locks expire.\
+    """
         .formatted(BLOCK);
   }
 

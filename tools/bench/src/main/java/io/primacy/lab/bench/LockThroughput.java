@@ -99,14 +99,15 @@ final class LockThroughput extends Measurement {
   @Override
   String about() {
     return """
-        Threads lock and release as fast as they can, and each release waits for the store. The \
-        libraries take turns in blocks of %d ms on the same server. Each value is the duration of \
-        a block divided by its locks, so 0.5 ms means 2,000 locks per second. All nodes run in \
-        one JVM, each with its own connections; `JdbcLockRegistry` has a pooled connection for \
-        each thread. For five keys, Curator uses `InterProcessMultiLock`, and `JdbcLockRegistry` \
-        locks them one by one. The *longest wait* in a block shows fairness: a library that lets \
-        one node keep a contended key has a high throughput while the other node waits. No fence \
-        is used."""
+    Threads lock and release as fast as they can, and each release waits for the store. The \
+    libraries take turns in blocks of %d ms on the same server. Each value is the duration of \
+    a block divided by its locks, so 0.5 ms means 2,000 locks per second. All nodes run in \
+    one JVM, each with its own connections; `JdbcLockRegistry` has a pooled connection for \
+    each thread. For five keys, Curator uses `InterProcessMultiLock`, and `JdbcLockRegistry` \
+    locks them one by one. The *longest wait* in a block shows fairness: a library that lets \
+    one node keep a contended key has a high throughput while the other node waits. No fence \
+    is used.\
+    """
         .formatted(BLOCK.toMillis());
   }
 

@@ -42,12 +42,13 @@ final class ManyElections extends Measurement {
   @Override
   String about() {
     return """
-        One client enters %s new elections on a new ZooKeeper server, all without waiting and \
-        without a competitor; the time runs until it leads them all. LeaderSelector and InterProcessMutex block, so each \
-        election has a thread of its own. Primacy batches its requests, and sets its watches \
-        after the measured time. *Heap* counts the additional reachable objects, and so not the \
-        stacks of those threads. *Lost*: a new process starts all elections while other threads \
-        keep every processor busy."""
+    One client enters %s new elections on a new ZooKeeper server, all without waiting and \
+    without a competitor; the time runs until it leads them all. LeaderSelector and InterProcessMutex block, so each \
+    election has a thread of its own. Primacy batches its requests, and sets its watches \
+    after the measured time. *Heap* counts the additional reachable objects, and so not the \
+    stacks of those threads. *Lost*: a new process starts all elections while other threads \
+    keep every processor busy.\
+    """
         .formatted(Figure.format(COUNT));
   }
 

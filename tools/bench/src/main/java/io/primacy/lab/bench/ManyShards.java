@@ -45,9 +45,10 @@ final class ManyShards extends Measurement {
   @Override
   String about() {
     return """
-        Workers have nothing to drain. An 11th process joins, leaves and joins again; the first %d \
-        times warm up the JVMs. The *interruption* lasts from the call that stops the old worker of a shard \
-        until a resource that checks fencing tokens accepts the first write of the new one."""
+    Workers have nothing to drain. An 11th process joins, leaves and joins again; the first %d \
+    times warm up the JVMs. The *interruption* lasts from the call that stops the old worker of a shard \
+    until a resource that checks fencing tokens accepts the first write of the new one.\
+    """
         .formatted(WARM_UP);
   }
 

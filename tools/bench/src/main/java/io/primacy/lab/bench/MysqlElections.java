@@ -33,9 +33,10 @@ final class MysqlElections extends DatabaseElections {
   @Override
   String about() {
     return """
-        The method is the same as on PostgreSQL. MariaDB has no notifications, so Primacy polls \
-        every 100 ms. *Statements* are all that the server receives in %d s, one library after the \
-        other. The insert is measured as in *%s*."""
+    The method is the same as on PostgreSQL. MariaDB has no notifications, so Primacy polls \
+    every 100 ms. *Statements* are all that the server receives in %d s, one library after the \
+    other. The insert is measured as in *%s*.\
+    """
         .formatted(IDLE.toSeconds(), new FencedTransactions().title());
   }
 

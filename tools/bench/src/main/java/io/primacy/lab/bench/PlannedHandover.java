@@ -57,11 +57,12 @@ final class PlannedHandover extends Measurement {
   @Override
   String about() {
     return """
-        The time without a leader, from the last action of the old leader to the first one of \
-        the next. Two participants run in one JVM, each with its own connection, after up to %d \
-        handovers as a warm-up. For *first one in a new JVM*, each value comes from two \
-        processes that were started for it a few seconds before. By then, Primacy's renewals \
-        have run its code for writing, while LeaderLatch has been idle. The plain client elects nobody; it shows how fast this server is."""
+    The time without a leader, from the last action of the old leader to the first one of \
+    the next. Two participants run in one JVM, each with its own connection, after up to %d \
+    handovers as a warm-up. For *first one in a new JVM*, each value comes from two \
+    processes that were started for it a few seconds before. By then, Primacy's renewals \
+    have run its code for writing, while LeaderLatch has been idle. The plain client elects nobody; it shows how fast this server is.\
+    """
         .formatted(WARM_UP_ROUNDS);
   }
 

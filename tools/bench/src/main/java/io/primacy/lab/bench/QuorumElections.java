@@ -44,13 +44,14 @@ final class QuorumElections extends Measurement {
   @Override
   String about() {
     return """
-        Three processes each embed a voter, or use three ZooKeeper servers. Two are candidates. A \
-        handover is timed from the old leader's last action, and the other rows from the signal, \
-        until the new leader's first action. Each ended process is restarted, so the JVMs are \
-        young. FencedLock is Hazelcast's, whose free edition **keeps no log on disk**, while the \
-        others sync each write. It unlocks on SIGTERM, and its Raft election timeout and heartbeat \
-        are lowered to 500 ms; it tolerates five missed heartbeats. Replacing its members is \
-        slow, so there are few values.""";
+    Three processes each embed a voter, or use three ZooKeeper servers. Two are candidates. A \
+    handover is timed from the old leader's last action, and the other rows from the signal, \
+    until the new leader's first action. Each ended process is restarted, so the JVMs are \
+    young. FencedLock is Hazelcast's, whose free edition **keeps no log on disk**, while the \
+    others sync each write. It unlocks on SIGTERM, and its Raft election timeout and heartbeat \
+    are lowered to 500 ms; it tolerates five missed heartbeats. Replacing its members is \
+    slow, so there are few values.\
+    """;
   }
 
   @Override
@@ -58,11 +59,10 @@ final class QuorumElections extends Measurement {
     Lease lease = Lease.of(SESSION);
     Row[] rows =
         Stream.of(QuorumLibrary.values())
-            .map(
-                library ->
-                    library.isRival()
-                        ? Row.rival(library.title(), lease)
-                        : Row.ours(library.title(), lease))
+            .map(library ->
+                library.isRival()
+                    ? Row.rival(library.title(), lease)
+                    : Row.ours(library.title(), lease))
             .toArray(Row[]::new);
     return List.of(
         Comparison.of("Planned handover", HANDOVER, rows),

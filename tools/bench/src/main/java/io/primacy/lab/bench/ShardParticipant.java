@@ -139,23 +139,22 @@ final class ShardParticipant extends Participant {
     public static void main(String[] arguments) {
       BlockingQueue<String> commands = new LinkedBlockingQueue<>();
       readCommands(commands::add, () -> Runtime.getRuntime().halt(0));
-      runAndExit(
-          () -> {
-            Duration session = Duration.ofMillis(Long.parseLong(arguments[2]));
-            ShardGroup group =
-                ShardGroup.numbered("flows", Integer.parseInt(arguments[3]))
-                    .withRebalanceAfter(Duration.ofMillis(Long.parseLong(arguments[4])));
-            Elections elections =
-                Elections.open(
-                    PrimacyLibrary.config(Backend.ZOOKEEPER, arguments[0], arguments[1], session));
-            while (true) {
-              commands.take(); // Commands alternate between join and leave. This is a join.
-              try (Shards shards = elections.shards(group, shard -> new Worker())) {
-                shards.joined().toCompletableFuture().get(LIMIT_SECONDS, TimeUnit.SECONDS);
-                commands.take(); // Leave.
-              }
-            }
-          });
+      runAndExit(() -> {
+        Duration session = Duration.ofMillis(Long.parseLong(arguments[2]));
+        ShardGroup group =
+            ShardGroup.numbered("flows", Integer.parseInt(arguments[3]))
+                .withRebalanceAfter(Duration.ofMillis(Long.parseLong(arguments[4])));
+        Elections elections =
+            Elections.open(
+                PrimacyLibrary.config(Backend.ZOOKEEPER, arguments[0], arguments[1], session));
+        while (true) {
+          commands.take(); // Commands alternate between join and leave. This is a join.
+          try (Shards shards = elections.shards(group, shard -> new Worker())) {
+            shards.joined().toCompletableFuture().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            commands.take(); // Leave.
+          }
+        }
+      });
     }
   }
 

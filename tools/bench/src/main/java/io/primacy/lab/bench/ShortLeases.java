@@ -35,12 +35,13 @@ final class ShortLeases extends Measurement {
   @Override
   String about() {
     return """
-        LeaderLatch has the shortest session that a ZooKeeper server with the usual \
-        `tickTime=2000` accepts, and JdbcLockRegistry has its default. Each is compared with \
-        Primacy at the same lease. *auto* is the best case of `timing.lease = auto`: the nodes \
-        start with the prepared history of a week in which no renewal was more than 0.1 s late, \
-        and the leader is killed after it has led for at least %d s. On PostgreSQL, a standby \
-        polls for renewals 16 times per maximum lease (%d s), which adds up to %d ms."""
+    LeaderLatch has the shortest session that a ZooKeeper server with the usual \
+    `tickTime=2000` accepts, and JdbcLockRegistry has its default. Each is compared with \
+    Primacy at the same lease. *auto* is the best case of `timing.lease = auto`: the nodes \
+    start with the prepared history of a week in which no renewal was more than 0.1 s late, \
+    and the leader is killed after it has led for at least %d s. On PostgreSQL, a standby \
+    polls for renewals 16 times per maximum lease (%d s), which adds up to %d ms.\
+    """
         .formatted(
             ADAPTED.toSeconds(),
             TimedLibrary.DEFAULT_TIMEOUT.toSeconds(),
@@ -140,13 +141,12 @@ final class ShortLeases extends Measurement {
       samples.addGap(subject.library.name(), KILLED + subject.backend.title(), gaps.get(i));
       subject
           .adaptedLease()
-          .ifPresent(
-              lease ->
-                  samples.add(
-                      subject.library.name(),
-                      LEASE + subject.backend.title(),
-                      "ms",
-                      (double) lease.toMillis()));
+          .ifPresent(lease ->
+              samples.add(
+                  subject.library.name(),
+                  LEASE + subject.backend.title(),
+                  "ms",
+                  (double) lease.toMillis()));
     }
   }
 }

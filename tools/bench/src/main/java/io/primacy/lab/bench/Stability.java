@@ -37,17 +37,18 @@ final class Stability extends Measurement {
   @Override
   String about() {
     return """
-        Nobody stops the leaders, so every failover is unnecessary. There are two runs of an \
-        hour on three ZooKeeper servers (`tickTime=2000`) and one PostgreSQL server; other \
-        programs may run beside them. In each run, each store stalls %d times for up to %d s, \
-        and another client writes to ZooKeeper about 100 times a second. In the first run, the \
-        ZooKeeper servers also get %d rolling restarts, and all processors are busy for a sixth \
-        of the time. LeaderLatch has Curator's default error policy, so it gives up the \
-        leadership whenever its connection is suspended; `SessionConnectionStateErrorPolicy` \
-        would keep it until the session is lost. That policy is not measured, so the row has no \
-        result. *auto* starts with the \
-        prepared history of a week with stalls of up to 2 s, which gives the lease in the table; \
-        a longer interruption would lengthen it."""
+    Nobody stops the leaders, so every failover is unnecessary. There are two runs of an \
+    hour on three ZooKeeper servers (`tickTime=2000`) and one PostgreSQL server; other \
+    programs may run beside them. In each run, each store stalls %d times for up to %d s, \
+    and another client writes to ZooKeeper about 100 times a second. In the first run, the \
+    ZooKeeper servers also get %d rolling restarts, and all processors are busy for a sixth \
+    of the time. LeaderLatch has Curator's default error policy, so it gives up the \
+    leadership whenever its connection is suspended; `SessionConnectionStateErrorPolicy` \
+    would keep it until the session is lost. That policy is not measured, so the row has no \
+    result. *auto* starts with the \
+    prepared history of a week with stalls of up to 2 s, which gives the lease in the table; \
+    a longer interruption would lengthen it.\
+    """
         .formatted(PARTS * STALLS, Disturbance.LONGEST_STALL.toSeconds(), PARTS);
   }
 

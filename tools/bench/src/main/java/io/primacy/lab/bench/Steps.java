@@ -64,11 +64,10 @@ final class Steps implements AutoCloseable {
   <S> void forEach(List<S> subjects, Action<S> action) throws Exception {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (S subject : subjects) {
-      tasks.add(
-          () -> {
-            action.run(subject);
-            return true;
-          });
+      tasks.add(() -> {
+        action.run(subject);
+        return true;
+      });
     }
     together(tasks);
   }

@@ -60,15 +60,16 @@ final class TwoLeaders extends Measurement {
   @Override
   String about() {
     return """
-        Split brain on ZooKeeper: each process asks its library every millisecond whether it \
-        leads. The table shows how long both think so, not counting pauses of the process, until \
-        one lease after the fault. *Frozen*: SIGSTOP suspends the leader until another process \
-        leads, and for at least two leases. *Cut off*: its connection transmits nothing, and the \
-        callback that should stop its work never returns. LeaderLatch answers from a field that \
-        a callback updates; Primacy checks the lease on every call. The blocked listener runs on \
-        Curator's own thread, which is the default, and the end of the observation limits the \
-        time. A listener with an executor of its own would not block that thread. This is not \
-        measured, so the row has no result.""";
+    Split brain on ZooKeeper: each process asks its library every millisecond whether it \
+    leads. The table shows how long both think so, not counting pauses of the process, until \
+    one lease after the fault. *Frozen*: SIGSTOP suspends the leader until another process \
+    leads, and for at least two leases. *Cut off*: its connection transmits nothing, and the \
+    callback that should stop its work never returns. LeaderLatch answers from a field that \
+    a callback updates; Primacy checks the lease on every call. The blocked listener runs on \
+    Curator's own thread, which is the default, and the end of the observation limits the \
+    time. A listener with an executor of its own would not block that thread. This is not \
+    measured, so the row has no result.\
+    """;
   }
 
   @Override

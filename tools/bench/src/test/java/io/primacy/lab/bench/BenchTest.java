@@ -157,13 +157,13 @@ class BenchTest {
 
   private static String result(String values) {
     return """
-        {"name": "crash", "title": "Crash", "about": "", "baseline": "LeaderLatch",
-         "setting": {"date": "2026-01-02", "quick": false, "java": "", "system": "",
-          "processor": "", "processors": 2, "loadBefore": 0, "versions": {}},
-         "figures": [{"peer": "Primacy", "quantity": "kill -9", "unit": "ms", "values": %s}],
-         "goals": [{"peer": "Primacy", "quantity": "kill -9", "against": "", "atMost": 1,
-          "removed": 0}]}
-        """
+    {"name": "crash", "title": "Crash", "about": "", "baseline": "LeaderLatch",
+     "setting": {"date": "2026-01-02", "quick": false, "java": "", "system": "",
+      "processor": "", "processors": 2, "loadBefore": 0, "versions": {}},
+     "figures": [{"peer": "Primacy", "quantity": "kill -9", "unit": "ms", "values": %s}],
+     "goals": [{"peer": "Primacy", "quantity": "kill -9", "against": "", "atMost": 1,
+      "removed": 0}]}
+    """
         .formatted(values);
   }
 

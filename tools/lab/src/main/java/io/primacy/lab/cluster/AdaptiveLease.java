@@ -152,11 +152,10 @@ public final class AdaptiveLease {
     static byte[] calm(byte[] session) {
       return new String(session, StandardCharsets.UTF_8)
           .lines()
-          .map(
-              line ->
-                  line.startsWith(SESSION_LINE)
-                      ? line.replaceAll(HISTORY_FIELD + "\\S*", "") + HISTORY_FIELD + CALM
-                      : line)
+          .map(line ->
+              line.startsWith(SESSION_LINE)
+                  ? line.replaceAll(HISTORY_FIELD + "\\S*", "") + HISTORY_FIELD + CALM
+                  : line)
           .collect(Collectors.joining("\n", "", "\n"))
           .getBytes(StandardCharsets.UTF_8);
     }

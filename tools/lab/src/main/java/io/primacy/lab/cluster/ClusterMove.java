@@ -48,9 +48,8 @@ public record ClusterMove(
     StringBuilder lines = new StringBuilder("primacy.election.move-from {\n");
     lines.append("  provider = ").append(from.provider()).append('\n');
     new TreeMap<>(from.settings(node))
-        .forEach(
-            (key, value) ->
-                lines.append("  %s.%s = \"%s\"%n".formatted(from.provider(), key, value)));
+        .forEach((key, value) ->
+            lines.append("  %s.%s = \"%s\"%n".formatted(from.provider(), key, value)));
     try {
       Files.writeString(cluster.configFile(node), lines + "}\n", StandardOpenOption.APPEND);
     } catch (IOException e) {

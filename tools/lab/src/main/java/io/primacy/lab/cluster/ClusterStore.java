@@ -100,9 +100,8 @@ public interface ClusterStore {
   static String config(String node, String provider, Map<String, String> settings, Timing timing) {
     StringBuilder lines = new StringBuilder();
     new TreeMap<>(settings)
-        .forEach(
-            (key, value) ->
-                lines.append(String.format("    %s.%s = \"%s\"%n", provider, key, value)));
+        .forEach((key, value) ->
+            lines.append(String.format("    %s.%s = \"%s\"%n", provider, key, value)));
     return """
     primacy {
       election {

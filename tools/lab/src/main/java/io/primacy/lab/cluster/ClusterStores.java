@@ -79,10 +79,9 @@ public final class ClusterStores {
     ClusterStore found = stores.get(index);
     found
         .missing()
-        .ifPresent(
-            missing -> {
-              throw new ParameterException(command.commandLine(), missing);
-            });
+        .ifPresent(missing -> {
+          throw new ParameterException(command.commandLine(), missing);
+        });
     return found;
   }
 }

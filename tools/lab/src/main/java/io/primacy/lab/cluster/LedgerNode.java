@@ -90,14 +90,11 @@ public final class LedgerNode implements Callable<Integer> {
     Consumer<String> output =
         line ->
             Json.parse(line)
-                .ifPresent(
-                    event ->
-                        cluster
-                            .timeline()
-                            .add(
-                                at ->
-                                    new Timeline.NodeEvent(
-                                        at, name, event.path("event").asText(), event)));
+                .ifPresent(event ->
+                    cluster
+                        .timeline()
+                        .add(at ->
+                            new Timeline.NodeEvent(at, name, event.path("event").asText(), event)));
     String classPath = System.getProperty("java.class.path");
     return new ClusterProcess(cluster, name, classPath, arguments, "", output);
   }

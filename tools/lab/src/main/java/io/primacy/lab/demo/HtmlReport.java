@@ -121,13 +121,10 @@ final class HtmlReport {
 
   private static String checks(List<Check> checks) {
     return checks.stream()
-        .map(
-            check ->
-                "<li class='%s'>%s <span>%s</span></li>"
-                    .formatted(
-                        check.held() ? "held" : "failed",
-                        escape(check.claim()),
-                        escape(check.found())))
+        .map(check ->
+            "<li class='%s'>%s <span>%s</span></li>"
+                .formatted(
+                    check.held() ? "held" : "failed", escape(check.claim()), escape(check.found())))
         .collect(Collectors.joining());
   }
 

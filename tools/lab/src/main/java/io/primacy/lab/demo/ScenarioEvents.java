@@ -87,13 +87,12 @@ record ScenarioEvents(List<Event> before, List<Event> during) {
     }
     return accepted().stream()
         .findFirst()
-        .flatMap(
-            append ->
-                candidacies()
-                    .findFirst()
-                    .map(candidacy -> append.at().minus(candidacy.at()))
-                    // The append may be observed before the node's own output.
-                    .map(gap -> gap.isNegative() ? Duration.ZERO : gap));
+        .flatMap(append ->
+            candidacies()
+                .findFirst()
+                .map(candidacy -> append.at().minus(candidacy.at()))
+                // The append may be observed before the node's own output.
+                .map(gap -> gap.isNegative() ? Duration.ZERO : gap));
   }
 
   /** The tokens of the leaders, for example {@code 16 -> 17}. */
@@ -198,12 +197,11 @@ record ScenarioEvents(List<Event> before, List<Event> during) {
     return Timeline.only(before, ProcessEvent.class)
         .filter(event -> event.action() == Action.POWERED_OFF)
         .findFirst()
-        .flatMap(
-            kill ->
-                changes(Timeline.only(before, Accepted.class).toList()).stream()
-                    .filter(change -> change.first().at().compareTo(kill.at()) > 0)
-                    .map(Change::gap)
-                    .findFirst());
+        .flatMap(kill ->
+            changes(Timeline.only(before, Accepted.class).toList()).stream()
+                .filter(change -> change.first().at().compareTo(kill.at()) > 0)
+                .map(Change::gap)
+                .findFirst());
   }
 
   Check nothingRefused() {

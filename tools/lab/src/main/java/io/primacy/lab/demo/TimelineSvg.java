@@ -348,12 +348,11 @@ final class TimelineSvg {
                 Collectors.groupingBy(
                     append -> append.entry().token(), TreeMap::new, Collectors.toList()));
     return byToken.entrySet().stream()
-        .map(
-            entry -> {
-              List<Accepted> term = entry.getValue();
-              Span span = new Span(term.get(0).at(), term.get(term.size() - 1).at());
-              return new Term(entry.getKey(), span, term.size());
-            })
+        .map(entry -> {
+          List<Accepted> term = entry.getValue();
+          Span span = new Span(term.get(0).at(), term.get(term.size() - 1).at());
+          return new Term(entry.getKey(), span, term.size());
+        })
         .toList();
   }
 

@@ -68,7 +68,8 @@ final class Bank {
             """
             select count(*) from account where balance >= 0 and balance = %s
               + (select coalesce(sum(booked), 0) from transfer where payee = customer)
-              - (select coalesce(sum(booked), 0) from transfer where payer = customer)"""
+              - (select coalesce(sum(booked), 0) from transfer where payer = customer)\
+            """
                 .formatted(OPENING_BALANCE));
     return List.of(
         new Check(

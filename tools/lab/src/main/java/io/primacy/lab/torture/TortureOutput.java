@@ -71,12 +71,11 @@ interface TortureOutput {
       Table faults = new Table("fault", "times#", "longest time without a leader#");
       result
           .faults()
-          .forEach(
-              (fault, effect) ->
-                  faults.row(
-                      fault,
-                      Integer.toString(effect.times()),
-                      effect.longestGap().map(Timeline::text).orElse("only with another fault")));
+          .forEach((fault, effect) ->
+              faults.row(
+                  fault,
+                  Integer.toString(effect.times()),
+                  effect.longestGap().map(Timeline::text).orElse("only with another fault")));
       out.println(faults.render(ansi, 2));
       Figures appends = result.figures();
       Table figures = new Table("figure", "value#");
@@ -163,11 +162,10 @@ interface TortureOutput {
       ObjectNode faults = object.putObject("faults");
       result
           .faults()
-          .forEach(
-              (fault, effect) -> {
-                ObjectNode node = faults.putObject(fault).put("times", effect.times());
-                effect.longestGap().ifPresent(gap -> node.put("longest_gap_ms", gap.toMillis()));
-              });
+          .forEach((fault, effect) -> {
+            ObjectNode node = faults.putObject(fault).put("times", effect.times());
+            effect.longestGap().ifPresent(gap -> node.put("longest_gap_ms", gap.toMillis()));
+          });
       object.put("elections", result.figures().leaders());
       object.put("highest_token", result.figures().highestToken());
       object.put("accepted", result.figures().accepted());

@@ -122,13 +122,12 @@ public final class ApiServer {
   public CompletableFuture<Answer> send(
       String method, String path, byte @Nullable [] body, long deadline) {
     Exchange exchange = new Exchange(method, path, body, deadline);
-    loop.execute(
-        () -> {
-          Duration remaining = Duration.ofNanos(Math.max(0, deadline - time.nanoTime()));
-          exchange.timer = loop.schedule(remaining, () -> onTimeout(exchange));
-          waiting.add(exchange);
-          dispatchWaiting();
-        });
+    loop.execute(() -> {
+      Duration remaining = Duration.ofNanos(Math.max(0, deadline - time.nanoTime()));
+      exchange.timer = loop.schedule(remaining, () -> onTimeout(exchange));
+      waiting.add(exchange);
+      dispatchWaiting();
+    });
     return exchange.answer;
   }
 
@@ -149,22 +148,20 @@ public final class ApiServer {
   }
 
   private void prepareAndTransmit(Exchange exchange) {
-    KubernetesThreads.SHARED.execute(
-        () -> {
-          try {
-            ServerLink.Prepared prepared = prepare(exchange);
-            HttpRequest request = prepared.request().build();
-            loop.execute(
-                () -> {
-                  if (!exchange.answer.isDone()) { // Getting the token may have taken too long.
-                    transmit(exchange, request, prepared.httpClient());
-                  }
-                });
-          } catch (IOException | BackendException | LinkageError e) {
-            link.requestConfigReload();
-            loop.execute(() -> finish(exchange, () -> fail(exchange, e)));
+    KubernetesThreads.SHARED.execute(() -> {
+      try {
+        ServerLink.Prepared prepared = prepare(exchange);
+        HttpRequest request = prepared.request().build();
+        loop.execute(() -> {
+          if (!exchange.answer.isDone()) { // Getting the token may have taken too long.
+            transmit(exchange, request, prepared.httpClient());
           }
         });
+      } catch (IOException | BackendException | LinkageError e) {
+        link.requestConfigReload();
+        loop.execute(() -> finish(exchange, () -> fail(exchange, e)));
+      }
+    });
   }
 
   private ServerLink.Prepared prepare(Exchange exchange) throws IOException {
@@ -194,21 +191,19 @@ public final class ApiServer {
         send(request, client, head -> new LimitedBody(null));
     exchange.pendingResponse = pendingResponse;
     exchange.client = client;
-    pendingResponse.whenComplete(
-        (response, failure) ->
-            loop.execute(
-                () ->
-                    finish(
-                        exchange,
-                        () -> {
-                          if (failure == null) {
-                            client.recordSuccess();
-                            onResponse(exchange, response);
-                          } else {
-                            onConnectionFailure(client);
-                            fail(exchange, failure);
-                          }
-                        })));
+    pendingResponse.whenComplete((response, failure) ->
+        loop.execute(() ->
+            finish(
+                exchange,
+                () -> {
+                  if (failure == null) {
+                    client.recordSuccess();
+                    onResponse(exchange, response);
+                  } else {
+                    onConnectionFailure(client);
+                    fail(exchange, failure);
+                  }
+                })));
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(
@@ -301,16 +296,15 @@ public final class ApiServer {
    */
   public CompletableFuture<Answer> stream(String path, Consumer<byte[]> lineConsumer) {
     CompletableFuture<Answer> completion = new CompletableFuture<>();
-    KubernetesThreads.SHARED.execute(
-        () -> {
-          try {
-            ServerLink.Prepared prepared = link.prepare();
-            HttpRequest request = prepared.withPath(path).GET().build();
-            loop.execute(() -> stream(request, prepared.httpClient(), lineConsumer, completion));
-          } catch (IOException | BackendException | LinkageError e) {
-            loop.execute(() -> completion.completeExceptionally(link.toException(e)));
-          }
-        });
+    KubernetesThreads.SHARED.execute(() -> {
+      try {
+        ServerLink.Prepared prepared = link.prepare();
+        HttpRequest request = prepared.withPath(path).GET().build();
+        loop.execute(() -> stream(request, prepared.httpClient(), lineConsumer, completion));
+      } catch (IOException | BackendException | LinkageError e) {
+        loop.execute(() -> completion.completeExceptionally(link.toException(e)));
+      }
+    });
     return completion;
   }
 
@@ -327,25 +321,22 @@ public final class ApiServer {
             request,
             client,
             head -> new LimitedBody(head.statusCode() == 200 ? lineConsumer : null));
-    completion.whenComplete(
-        (answer, failure) -> {
-          if (completion.isCancelled()) {
-            pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
+    completion.whenComplete((answer, failure) -> {
+      if (completion.isCancelled()) {
+        pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
+      }
+    });
+    pendingResponse.whenComplete((response, failure) ->
+        loop.execute(() -> {
+          if (failure == null) {
+            if (response.statusCode() == 401) {
+              link.onCredentialsRejected();
+            }
+            completion.complete(Answer.of(response.statusCode(), response.body(), "", ""));
+          } else {
+            completion.completeExceptionally(link.toException(failure));
           }
-        });
-    pendingResponse.whenComplete(
-        (response, failure) ->
-            loop.execute(
-                () -> {
-                  if (failure == null) {
-                    if (response.statusCode() == 401) {
-                      link.onCredentialsRejected();
-                    }
-                    completion.complete(Answer.of(response.statusCode(), response.body(), "", ""));
-                  } else {
-                    completion.completeExceptionally(link.toException(failure));
-                  }
-                }));
+        }));
   }
 
   /** Aborts all requests. */

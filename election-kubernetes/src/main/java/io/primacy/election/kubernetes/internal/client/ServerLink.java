@@ -234,16 +234,15 @@ final class ServerLink {
     Prepared prepared = prepare(route, access.tls());
     CompletableFuture<HttpResponse<byte[]>> sent =
         prepared.httpClient.send(prepared.withPath("/version").build(), h -> new LimitedBody(null));
-    sent.whenComplete(
-        (answer, failure) -> {
-          Optional<String> problem = Optional.empty();
-          if (failure != null) {
-            problem = Optional.of(describe(route, failure));
-          } else if (answer.statusCode() == 407) {
-            problem = Optional.of("the proxy requires a password");
-          }
-          results.add(new Probe(route, problem));
-        });
+    sent.whenComplete((answer, failure) -> {
+      Optional<String> problem = Optional.empty();
+      if (failure != null) {
+        problem = Optional.of(describe(route, failure));
+      } else if (answer.statusCode() == 407) {
+        problem = Optional.of("the proxy requires a password");
+      }
+      results.add(new Probe(route, problem));
+    });
     return sent;
   }
 

@@ -95,20 +95,18 @@ final class SharedHttpClient {
   CompletableFuture<HttpResponse<byte[]>> send(HttpRequest request, BodyHandler<byte[]> body) {
     CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();
     FutureTask<Boolean> call =
-        new FutureTask<>(
-            () -> {
-              try {
-                return response.complete(client.send(request, body));
-              } catch (Exception | Error e) {
-                return response.completeExceptionally(e);
-              }
-            });
-    response.whenComplete(
-        (answer, failure) -> {
-          if (response.isCancelled()) {
-            call.cancel(/* mayInterruptIfRunning= */ true);
+        new FutureTask<>(() -> {
+          try {
+            return response.complete(client.send(request, body));
+          } catch (Exception | Error e) {
+            return response.completeExceptionally(e);
           }
         });
+    response.whenComplete((answer, failure) -> {
+      if (response.isCancelled()) {
+        call.cancel(/* mayInterruptIfRunning= */ true);
+      }
+    });
     KubernetesThreads.SHARED.execute(call);
     return response;
   }

@@ -46,11 +46,10 @@ public final class KubernetesSettings {
 
   static final Setting<List<String>> POD_IP =
       Setting.list("pod-ip", "the IP addresses of this pod, for the EndpointSlice")
-          .checked(
-              all ->
-                  require(
-                      !all.isEmpty() && all.stream().allMatch(IpAddress::isLiteral),
-                      "write the IP address of the pod, from the field status.podIP"))
+          .checked(all ->
+              require(
+                  !all.isEmpty() && all.stream().allMatch(IpAddress::isLiteral),
+                  "write the IP address of the pod, from the field status.podIP"))
           .optional();
 
   public static final List<Setting<?>> ALL =

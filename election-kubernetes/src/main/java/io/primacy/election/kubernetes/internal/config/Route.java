@@ -77,10 +77,9 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
     return server
         + proxy
             .map(p -> " through the proxy " + p.getHost() + ":" + p.getPort())
-            .orElseGet(
-                () ->
-                    JvmProxy.describe(
-                        // A tunnel opens a plain socket, so the JVM's SOCKS proxy applies.
-                        needsTunnel() ? "socket://" + server.getAuthority() : server.toString()));
+            .orElseGet(() ->
+                JvmProxy.describe(
+                    // A tunnel opens a plain socket, so the JVM's SOCKS proxy applies.
+                    needsTunnel() ? "socket://" + server.getAuthority() : server.toString()));
   }
 }

@@ -128,11 +128,9 @@ final class BlockingSendTest {
 
   private static void awaitNoSender() {
     Stores.await("no thread waits for an answer")
-        .until(
-            () ->
-                Thread.getAllStackTraces().values().stream()
-                    .flatMap(Stream::of)
-                    .noneMatch(
-                        frame -> frame.getClassName().equals(SharedHttpClient.class.getName())));
+        .until(() ->
+            Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .noneMatch(frame -> frame.getClassName().equals(SharedHttpClient.class.getName())));
   }
 }

@@ -63,27 +63,25 @@ final class RecoveringNodes implements AutoCloseable {
   static LastRecovery awaitRecovery(Elections node, long token) {
     List<LastRecovery> found = new ArrayList<>();
     Stores.await("recovery")
-        .until(
-            () -> {
-              try {
-                join(node.operations().lastRecovery())
-                    .filter(last -> last.floor() > token)
-                    .ifPresent(found::add);
-              } catch (CompletionException e) {
-                // The store is refused until then.
-              }
-              return !found.isEmpty();
-            });
+        .until(() -> {
+          try {
+            join(node.operations().lastRecovery())
+                .filter(last -> last.floor() > token)
+                .ifPresent(found::add);
+          } catch (CompletionException e) {
+            // The store is refused until then.
+          }
+          return !found.isEmpty();
+        });
     return found.get(0);
   }
 
   static void awaitPending(Elections node, String text) {
     Stores.await("recovery that says '" + text + "'")
-        .until(
-            () ->
-                join(node.operations().pendingRecovery().exceptionally(failure -> Optional.empty()))
-                    .orElse("")
-                    .contains(text));
+        .until(() ->
+            join(node.operations().pendingRecovery().exceptionally(failure -> Optional.empty()))
+                .orElse("")
+                .contains(text));
   }
 
   @Override

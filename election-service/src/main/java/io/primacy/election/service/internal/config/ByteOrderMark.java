@@ -46,12 +46,11 @@ public final class ByteOrderMark {
         marked.put(bare, visible.remove(key));
       }
     }
-    marked.forEach(
-        (key, value) -> {
-          if (!FlatSettings.isIn(FlatSettings.ROOT, key)) {
-            visible.putIfAbsent(key, value);
-          }
-        });
+    marked.forEach((key, value) -> {
+      if (!FlatSettings.isIn(FlatSettings.ROOT, key)) {
+        visible.putIfAbsent(key, value);
+      }
+    });
     hidden.putAll(new FlatSettings(marked, Map.of()).values());
     hidden.keySet().removeAll(visible.keySet()); // A later line wins anyway.
   }

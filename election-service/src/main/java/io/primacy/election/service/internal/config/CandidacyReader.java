@@ -62,22 +62,18 @@ public final class CandidacyReader {
     if (root.isFlat()) {
       root.values().keySet().stream()
           .filter(key -> KEY_WITHOUT_INDEX.matcher(key).lookingAt())
-          .forEach(
-              key ->
-                  root.problem(
-                      key,
-                      "primacy.%s is not a setting. %s is a list, with keys such as %2$s[0].name and %2$s[0].priority."
-                          .formatted(Excerpt.of(key), FULL_KEY)));
+          .forEach(key ->
+              root.problem(
+                  key,
+                  "primacy.%s is not a setting. %s is a list, with keys such as %2$s[0].name and %2$s[0].priority."
+                      .formatted(Excerpt.of(key), FULL_KEY)));
     }
     // The name rule marks "name" as a value that all releases must read alike: if it was parsed as
     // a number, that number is the name, and a warning is logged.
-    reader.entries.forEach(
-        (index, entry) ->
-            root.element(LIST_NAME, index, entry, "for example { name = ledger }")
-                .map(
-                    section ->
-                        section.withNameRule((key, written, number) -> key.equals(NAME.name())))
-                .ifPresent(reader::readCandidacy));
+    reader.entries.forEach((index, entry) ->
+        root.element(LIST_NAME, index, entry, "for example { name = ledger }")
+            .map(section -> section.withNameRule((key, written, number) -> key.equals(NAME.name())))
+            .ifPresent(reader::readCandidacy));
     return Collections.unmodifiableMap(reader.candidacies);
   }
 
@@ -123,22 +119,21 @@ public final class CandidacyReader {
   }
 
   private void merge(String key, SettingTree into, Map<String, SettingTree> fields) {
-    fields.forEach(
-        (name, value) -> {
-          SettingTree other = into.fields.putIfAbsent(name, value);
-          String inner = key + "." + name;
-          if (other == null) {
-            return;
-          }
-          if (value.written != null && other.written != null) {
-            root.problem(inner, "primacy." + inner + " is set twice. Remove one of the two.");
-          } else if (value.written != null) {
-            other.written = value.written;
-            other.parsed = value.parsed;
-          }
-          other.isObject |= value.isObject;
-          merge(inner, other, value.fields);
-        });
+    fields.forEach((name, value) -> {
+      SettingTree other = into.fields.putIfAbsent(name, value);
+      String inner = key + "." + name;
+      if (other == null) {
+        return;
+      }
+      if (value.written != null && other.written != null) {
+        root.problem(inner, "primacy." + inner + " is set twice. Remove one of the two.");
+      } else if (value.written != null) {
+        other.written = value.written;
+        other.parsed = value.parsed;
+      }
+      other.isObject |= value.isObject;
+      merge(inner, other, value.fields);
+    });
   }
 
   private void readCandidacy(Section section) {
@@ -173,13 +168,12 @@ public final class CandidacyReader {
     // Validate each attribute separately first, so that an error can name its line.
     if (!section.isFlat()) {
       all.entrySet()
-          .removeIf(
-              each ->
-                  !areValid(
-                      Map.ofEntries(each),
-                      reason ->
-                          section.problem(
-                              each.getKey(), section.key() + "." + each.getKey() + ": " + reason)));
+          .removeIf(each ->
+              !areValid(
+                  Map.ofEntries(each),
+                  reason ->
+                      section.problem(
+                          each.getKey(), section.key() + "." + each.getKey() + ": " + reason)));
     }
     return areValid(all, reason -> section.problem(section.key() + ": " + reason)) ? all : Map.of();
   }
@@ -206,13 +200,11 @@ public final class CandidacyReader {
     }
     return entry
         .find("failback", "for example { hold-off = 5m }")
-        .flatMap(
-            section ->
-                section
-                    .read(List.of(HOLD_OFF, MOVES_PER_HOUR))
-                    .flatMap(
-                        read ->
-                            section.tryBuild(
-                                () -> new Failback(read.get(HOLD_OFF), read.get(MOVES_PER_HOUR)))));
+        .flatMap(section ->
+            section
+                .read(List.of(HOLD_OFF, MOVES_PER_HOUR))
+                .flatMap(read ->
+                    section.tryBuild(
+                        () -> new Failback(read.get(HOLD_OFF), read.get(MOVES_PER_HOUR)))));
   }
 }

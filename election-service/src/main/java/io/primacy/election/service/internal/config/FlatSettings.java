@@ -47,12 +47,11 @@ public final class FlatSettings {
    */
   public FlatSettings(Map<String, ?> settings, Map<String, ?> origins) {
     this.origins = origins;
-    settings.forEach(
-        (key, value) -> {
-          if (isIn(ROOT, key)) {
-            add(key, descend(root, key, key), value, 0);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (isIn(ROOT, key)) {
+        add(key, descend(root, key, key), value, 0);
+      }
+    });
     if (!problems.isEmpty()) {
       throw ConfigurationException.of(problems);
     }
@@ -67,16 +66,15 @@ public final class FlatSettings {
     }
     if (value instanceof Map<?, ?> map) {
       tree.isObject = true;
-      map.forEach(
-          (name, inner) -> {
-            String path = String.valueOf(name);
-            boolean isName = SECTIONS_WITH_NAMED_ENTRIES.contains(key) && inner instanceof Map;
-            add(
-                key + "." + path,
-                isName ? field(tree, path, key) : descend(tree, path, key),
-                inner,
-                depth + 1);
-          });
+      map.forEach((name, inner) -> {
+        String path = String.valueOf(name);
+        boolean isName = SECTIONS_WITH_NAMED_ENTRIES.contains(key) && inner instanceof Map;
+        add(
+            key + "." + path,
+            isName ? field(tree, path, key) : descend(tree, path, key),
+            inner,
+            depth + 1);
+      });
     } else if (value instanceof Collection<?> list) {
       tree.isList = true;
       int index = 0;

@@ -34,23 +34,22 @@ public final class LifecycleSection {
     Duration drainLimit = timing.map(Timing::drainLimit).orElse(MAX_LIMIT);
     return section
         .read(List.of(START_LIMIT, STOP_LIMIT, WHEN_STUCK))
-        .map(
-            settings -> {
-              Duration stopLimit = settings.find(STOP_LIMIT).orElse(drainLimit);
-              if (stopLimit.compareTo(drainLimit) > 0) {
-                section.problem(
-                    "stop-limit",
-                    section.key()
-                        + ".stop-limit = "
-                        + stopLimit.toMillis()
-                        + "ms is longer than primacy.election.timing.drain-limit ("
-                        + drainLimit.toMillis()
-                        + "ms), after which another node takes over anyway. Shorten it, or"
-                        + " lengthen the drain limit.");
-              }
-              return new LifecycleSettings(
-                  settings.get(START_LIMIT), stopLimit, settings.get(WHEN_STUCK));
-            })
+        .map(settings -> {
+          Duration stopLimit = settings.find(STOP_LIMIT).orElse(drainLimit);
+          if (stopLimit.compareTo(drainLimit) > 0) {
+            section.problem(
+                "stop-limit",
+                section.key()
+                    + ".stop-limit = "
+                    + stopLimit.toMillis()
+                    + "ms is longer than primacy.election.timing.drain-limit ("
+                    + drainLimit.toMillis()
+                    + "ms), after which another node takes over anyway. Shorten it, or"
+                    + " lengthen the drain limit.");
+          }
+          return new LifecycleSettings(
+              settings.get(START_LIMIT), stopLimit, settings.get(WHEN_STUCK));
+        })
         .orElse(LifecycleSettings.defaults(drainLimit));
   }
 

@@ -54,11 +54,10 @@ public final class MisplacedKeys {
    */
   public static void find(
       Map<String, ?> values, Supplier<List<ElectionProvider>> stores, Listener listener) {
-    values.forEach(
-        (key, value) ->
-            intendedKey(key, stores)
-                .filter(intended -> !Objects.equals(value, values.get(intended)))
-                .ifPresent(intended -> listener.found(key, intended, warning(key, intended))));
+    values.forEach((key, value) ->
+        intendedKey(key, stores)
+            .filter(intended -> !Objects.equals(value, values.get(intended)))
+            .ifPresent(intended -> listener.found(key, intended, warning(key, intended))));
   }
 
   public static String warning(String key, String intended) {
@@ -86,19 +85,17 @@ public final class MisplacedKeys {
     String name = key.replaceFirst("election\\.(move-from\\.)?", "");
     return declares("", GeneralSettings.ALL, name)
         || stores.get().stream()
-            .anyMatch(
-                store ->
-                    name.startsWith(store.name() + ".")
-                        && declares(store.name() + ".", store.settings(), name));
+            .anyMatch(store ->
+                name.startsWith(store.name() + ".")
+                    && declares(store.name() + ".", store.settings(), name));
   }
 
   private static boolean declares(String prefix, List<Setting<?>> settings, String name) {
     return settings.stream()
-        .anyMatch(
-            each ->
-                each.isPassThrough()
-                    ? name.startsWith(prefix + each.name() + ".")
-                    : name.equals(prefix + each.name()));
+        .anyMatch(each ->
+            each.isPassThrough()
+                ? name.startsWith(prefix + each.name() + ".")
+                : name.equals(prefix + each.name()));
   }
 
   /**

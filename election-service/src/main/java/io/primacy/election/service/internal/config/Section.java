@@ -176,10 +176,9 @@ public final class Section {
   Map<String, Section> entries(String example) {
     Map<String, Section> entries = new TreeMap<>();
     names()
-        .forEach(
-            name ->
-                findSubsection(name, example, /* asEntry= */ true)
-                    .ifPresent(entry -> entries.put(name, entry)));
+        .forEach(name ->
+            findSubsection(name, example, /* asEntry= */ true)
+                .ifPresent(entry -> entries.put(name, entry)));
     return entries;
   }
 
@@ -489,14 +488,13 @@ public final class Section {
     }
     origins.put(name, value.origin);
     warnIfMisread(name, value);
-    value.elements.forEach(
-        (index, element) -> {
-          values.put(name + "[" + index + "]", textOf(name, element));
-          warnIfMisread(name + "[" + index + "]", element);
-          if (!element.isText()) {
-            nestedLists.add(name);
-          }
-        });
+    value.elements.forEach((index, element) -> {
+      values.put(name + "[" + index + "]", textOf(name, element));
+      warnIfMisread(name + "[" + index + "]", element);
+      if (!element.isText()) {
+        nestedLists.add(name);
+      }
+    });
     if (value.elements.isEmpty()) {
       values.put(name, value.isList ? "" : textOf(name, value));
     } else if (value.written != null) {

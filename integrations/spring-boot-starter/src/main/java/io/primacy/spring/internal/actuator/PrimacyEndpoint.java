@@ -86,19 +86,17 @@ public final class PrimacyEndpoint {
     document.put(
         "health",
         node.checks().stream()
-            .map(
-                check ->
-                    Map.of(
-                        "check", check.name(),
-                        "healthy", check.healthy(),
-                        "detail", check.detail()))
+            .map(check ->
+                Map.of(
+                    "check", check.name(),
+                    "healthy", check.healthy(),
+                    "detail", check.detail()))
             .toList());
     document.put(
         "elections",
         node.all().stream()
-            .map(
-                electionStatus ->
-                    election(node, electionStatus, jobs.apply(electionStatus.election())))
+            .map(electionStatus ->
+                election(node, electionStatus, jobs.apply(electionStatus.election())))
             .toList());
     return document;
   }
@@ -124,12 +122,11 @@ public final class PrimacyEndpoint {
         .ifPresent(state -> election.put("leader_state", state));
     // A standby knows only the leader's process; the leader knows those of all candidates.
     Map<String, String> processes = new TreeMap<>();
-    sessions.forEach(
-        (name, session) ->
-            session
-                .process()
-                .filter(process -> session.open())
-                .ifPresent(process -> processes.put(name, process)));
+    sessions.forEach((name, session) ->
+        session
+            .process()
+            .filter(process -> session.open())
+            .ifPresent(process -> processes.put(name, process)));
     election.put("processes", processes);
     status
         .view()
@@ -148,11 +145,10 @@ public final class PrimacyEndpoint {
     job.put("result", status.result().name().toLowerCase(Locale.ROOT));
     status
         .lastRun()
-        .ifPresent(
-            run -> {
-              job.put("last_run", Instant.ofEpochMilli(run.startedAt()).toString());
-              job.put("node", run.node());
-            });
+        .ifPresent(run -> {
+          job.put("last_run", Instant.ofEpochMilli(run.startedAt()).toString());
+          job.put("node", run.node());
+        });
     status.took().ifPresent(took -> job.put("took_ms", took.toMillis()));
     if (status.nextAt() != JobSchedule.NEVER) {
       job.put("next_run", Instant.ofEpochMilli(status.nextAt()).toString());
@@ -176,14 +172,13 @@ public final class PrimacyEndpoint {
 
   private static List<Map<String, Object>> candidates(ElectionView view) {
     return view.candidates().stream()
-        .map(
-            candidate ->
-                Map.<String, Object>of(
-                    "node", candidate.node(),
-                    "priority", candidate.priority(),
-                    "eligible", candidate.eligible(),
-                    "may_lead", view.mayLead(candidate),
-                    "attributes", candidate.attributes()))
+        .map(candidate ->
+            Map.<String, Object>of(
+                "node", candidate.node(),
+                "priority", candidate.priority(),
+                "eligible", candidate.eligible(),
+                "may_lead", view.mayLead(candidate),
+                "attributes", candidate.attributes()))
         .toList();
   }
 }

@@ -132,10 +132,9 @@ public final class LeaderOnlyAnnotations {
 
   private static boolean declares(Class<?> type, Method method) {
     return Arrays.stream(type.getDeclaredMethods())
-        .anyMatch(
-            each ->
-                each.getName().equals(method.getName())
-                    && Arrays.equals(each.getParameterTypes(), method.getParameterTypes()));
+        .anyMatch(each ->
+            each.getName().equals(method.getName())
+                && Arrays.equals(each.getParameterTypes(), method.getParameterTypes()));
   }
 
   private static LeaderOnly resolvePlaceholders(

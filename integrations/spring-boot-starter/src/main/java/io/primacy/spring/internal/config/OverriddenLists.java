@@ -37,24 +37,22 @@ final class OverriddenLists {
     // The source with the highest precedence comes first.
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       keysBySetting(source, declaredName)
-          .forEach(
-              (setting, keys) -> {
-                Set<String> override = overrides.computeIfAbsent(setting, first -> keys);
-                // A single text is always replaced, whether by another one or by a list.
-                if (!keys.equals(Set.of(setting)) && !override.containsAll(keys)) {
-                  merged.add(setting);
-                }
-              });
+          .forEach((setting, keys) -> {
+            Set<String> override = overrides.computeIfAbsent(setting, first -> keys);
+            // A single text is always replaced, whether by another one or by a list.
+            if (!keys.equals(Set.of(setting)) && !override.containsAll(keys)) {
+              merged.add(setting);
+            }
+          });
     }
     return merged.stream()
-        .map(
-            setting ->
-                SECTION
-                    + "."
-                    + setting
-                    + " is a list, and an override does not replace it: elements of the"
-                    + " overridden list stay in effect. Write it as one text with commas"
-                    + " everywhere. If that changes the servers, stop all instances first.")
+        .map(setting ->
+            SECTION
+                + "."
+                + setting
+                + " is a list, and an override does not replace it: elements of the"
+                + " overridden list stay in effect. Write it as one text with commas"
+                + " everywhere. If that changes the servers, stop all instances first.")
         .toList();
   }
 

@@ -51,11 +51,10 @@ final class PropertyWarnings {
    */
   static Optional<String> aboutMisreadNumber(String key, String value, @Nullable String written) {
     return Optional.ofNullable(written)
-        .map(
-            text ->
-                ("%s: YAML reads %s without quotes as %s. Write \"%s\" to keep this value. To"
-                        + " change it to \"%s\", stop all instances first.")
-                    .formatted(key, text, value, value, text));
+        .map(text ->
+            ("%s: YAML reads %s without quotes as %s. Write \"%s\" to keep this value. To"
+                    + " change it to \"%s\", stop all instances first.")
+                .formatted(key, text, value, value, text));
   }
 
   /** Returns warnings about properties that look like Primacy's, but have no effect. */
@@ -107,14 +106,12 @@ final class PropertyWarnings {
             .replace('_', bare.contains(".") ? '-' : '.')
             .toLowerCase(Locale.ROOT);
     return MisplacedKeys.intendedKey(key, Elections::providers)
-        .filter(
-            intendedKey ->
-                KNOWN_KEY.matcher(intendedKey).matches() && !key.startsWith("spring.primacy."))
-        .filter(
-            intendedKey ->
-                !environment
-                    .resolvePlaceholders("${" + intendedKey + "}")
-                    .equals(String.valueOf(source.getProperty(name))))
+        .filter(intendedKey ->
+            KNOWN_KEY.matcher(intendedKey).matches() && !key.startsWith("spring.primacy."))
+        .filter(intendedKey ->
+            !environment
+                .resolvePlaceholders("${" + intendedKey + "}")
+                .equals(String.valueOf(source.getProperty(name))))
         .map(intendedKey -> MisplacedKeys.warning(name, intendedKey));
   }
 

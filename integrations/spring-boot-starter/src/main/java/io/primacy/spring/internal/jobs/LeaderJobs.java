@@ -151,13 +151,12 @@ public final class LeaderJobs
     owners
         .of(task.getRunnable())
         .filter(method -> schedule.hasLongPeriod())
-        .ifPresent(
-            method -> {
-              names(method).reserve(method, kind);
-              if (!(schedule instanceof Every every && isOncePerStart(method, every))) {
-                attributes.markRecorded(method);
-              }
-            });
+        .ifPresent(method -> {
+          names(method).reserve(method, kind);
+          if (!(schedule instanceof Every every && isOncePerStart(method, every))) {
+            attributes.markRecorded(method);
+          }
+        });
   }
 
   /*
@@ -311,12 +310,11 @@ public final class LeaderJobs
       handle.whenDone(() -> names(method).release(name.get()));
       if (rules.schedule() instanceof Cron cron) {
         DaylightSaving.warning(cron, method.method(), properties, scheduled.clock().instant())
-            .ifPresent(
-                text ->
-                    Job.log(
-                        name.get(),
-                        elections.jobs(annotation),
-                        new JobRules.Notice(/* warning= */ true, text)));
+            .ifPresent(text ->
+                Job.log(
+                    name.get(),
+                    elections.jobs(annotation),
+                    new JobRules.Notice(/* warning= */ true, text)));
       }
       return Optional.of(handle);
     }

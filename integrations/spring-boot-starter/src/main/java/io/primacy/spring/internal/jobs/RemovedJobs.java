@@ -64,20 +64,16 @@ final class RemovedJobs {
         Internals.administration(elections)
             .jobs(leadership.election())
             .thenCompose(this::unscheduleRemoved)
-            .whenComplete(
-                (done, failure) -> {
-                  // If this instance has jobs, JobRunner already logs the same failure.
-                  if (failure != null
-                      && isFirst
-                      && localJobs.get().isEmpty()
-                      && leadership.isHeld()) {
-                    LOG.log(
-                        Level.INFO,
-                        "Cannot check yet whether jobs of {0} were removed. Primacy keeps trying. {1}",
-                        leadership.election(),
-                        NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
-                  }
-                })
+            .whenComplete((done, failure) -> {
+              // If this instance has jobs, JobRunner already logs the same failure.
+              if (failure != null && isFirst && localJobs.get().isEmpty() && leadership.isHeld()) {
+                LOG.log(
+                    Level.INFO,
+                    "Cannot check yet whether jobs of {0} were removed. Primacy keeps trying. {1}",
+                    leadership.election(),
+                    NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
+              }
+            })
             .toCompletableFuture();
   }
 
@@ -95,16 +91,15 @@ final class RemovedJobs {
     return history
         .get()
         .replace(leadership, job, Optional.of(last), unscheduled)
-        .thenAccept(
-            stored -> {
-              if (stored.equals(unscheduled)) {
-                LOG.log(
-                    Level.INFO,
-                    "Job {0} of {1}: This instance does not have it, so no further run is expected. Its last run stays in the store.",
-                    job,
-                    leadership.election());
-              }
-            })
+        .thenAccept(stored -> {
+          if (stored.equals(unscheduled)) {
+            LOG.log(
+                Level.INFO,
+                "Job {0} of {1}: This instance does not have it, so no further run is expected. Its last run stays in the store.",
+                job,
+                leadership.election());
+          }
+        })
         .toCompletableFuture();
   }
 }

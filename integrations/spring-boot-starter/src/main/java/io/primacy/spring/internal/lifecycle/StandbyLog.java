@@ -23,10 +23,8 @@ final class StandbyLog implements ElectionObserver {
   public void changed(ElectionView view) {
     Optional<String> newLeader = view.leader().map(ElectionView.Holder::node);
     if (!newLeader.equals(leader) && newLeader.filter(elections.node()::equals).isEmpty()) {
-      newLeader.ifPresent(
-          other ->
-              LOG.log(
-                  Level.INFO, other + " leads " + view.election() + ". This instance stands by"));
+      newLeader.ifPresent(other ->
+          LOG.log(Level.INFO, other + " leads " + view.election() + ". This instance stands by"));
     }
     leader = newLeader;
   }

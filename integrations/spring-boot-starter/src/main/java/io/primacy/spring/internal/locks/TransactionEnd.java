@@ -82,11 +82,10 @@ public final class TransactionEnd implements TransactionSynchronization {
    */
   void deferRelease(HeldLock lock) {
     lock.pin()
-        .ifPresent(
-            pin -> {
-              onEnd(status -> pin.close());
-              released.add(lock);
-            });
+        .ifPresent(pin -> {
+          onEnd(status -> pin.close());
+          released.add(lock);
+        });
   }
 
   @Override

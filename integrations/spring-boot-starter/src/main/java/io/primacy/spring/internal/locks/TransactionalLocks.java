@@ -47,14 +47,13 @@ public final class TransactionalLocks implements Locks {
     // thenApply is not enough: it would neither propagate a cancellation nor release a lock that is
     // granted afterwards.
     CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
-    acquisition.whenComplete(
-        (lock, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (!result.complete(lock.map(Held::new))) {
-            lock.ifPresent(HeldLock::close);
-          }
-        });
+    acquisition.whenComplete((lock, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (!result.complete(lock.map(Held::new))) {
+        lock.ifPresent(HeldLock::close);
+      }
+    });
     result.whenComplete((lock, failure) -> acquisition.cancel(/* mayInterruptIfRunning= */ false));
     return result;
   }

@@ -25,9 +25,8 @@ final class CallStack {
    * executor, which the JDK runs through {@code FutureTask.runAndReset}.
    */
   static boolean hasAnyScheduledTask() {
-    return hasFrame(
-        frame ->
-            TASKS.contains(frame.getClassName()) || frame.getMethodName().equals("runAndReset"));
+    return hasFrame(frame ->
+        TASKS.contains(frame.getClassName()) || frame.getMethodName().equals("runAndReset"));
   }
 
   /** Returns whether this thread runs a method with the annotation {@code @Scheduled}. */
@@ -37,17 +36,15 @@ final class CallStack {
 
   /** Returns whether this thread is delivering a JMS or Kafka message. */
   static boolean hasListenerContainer() {
-    return hasFrame(
-        frame ->
-            frame.getClassName().startsWith("org.springframework.jms.listener.")
-                || frame.getClassName().startsWith("org.springframework.kafka.listener."));
+    return hasFrame(frame ->
+        frame.getClassName().startsWith("org.springframework.jms.listener.")
+            || frame.getClassName().startsWith("org.springframework.kafka.listener."));
   }
 
   static boolean hasAfterCommitCallback() {
-    return hasFrame(
-        frame ->
-            frame.getClassName().startsWith("org.springframework.transaction.")
-                && frame.getMethodName().equals("invokeAfterCommit"));
+    return hasFrame(frame ->
+        frame.getClassName().startsWith("org.springframework.transaction.")
+            && frame.getMethodName().equals("invokeAfterCommit"));
   }
 
   private static boolean hasFrame(Predicate<StackFrame> wanted) {

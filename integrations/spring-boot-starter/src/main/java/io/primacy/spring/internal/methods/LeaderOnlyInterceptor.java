@@ -193,9 +193,8 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       } catch (UnsupportedOperationException e) {
         // A CompletionStage need not support the conversion, so mirror its end in a new future.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        stage.handle(
-            (value, failure) ->
-                failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
+        stage.handle((value, failure) ->
+            failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
         return ended;
       }
     }

@@ -171,13 +171,11 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
             ? merged
             : null;
     methodsOf(type)
-        .forEach(
-            (method, annotation) ->
-                ProxyLimits.refusal(ClassUtils.getUserClass(type), definition, method, annotation)
-                    .ifPresent(
-                        reason -> {
-                          throw new StartupException(reason);
-                        }));
+        .forEach((method, annotation) ->
+            ProxyLimits.refusal(ClassUtils.getUserClass(type), definition, method, annotation)
+                .ifPresent(reason -> {
+                  throw new StartupException(reason);
+                }));
   }
 
   /* Makes the checks that need the finished proxy. */

@@ -84,12 +84,11 @@ final class ManagedListener {
     CompletableFuture<Boolean> returned = new CompletableFuture<>();
     returned
         .completeOnTimeout(false, SLOW_START_SECONDS, TimeUnit.SECONDS)
-        .thenAccept(
-            inTime -> {
-              if (!inTime) {
-                warn("has not started yet. Check that its broker can be reached.");
-              }
-            });
+        .thenAccept(inTime -> {
+          if (!inTime) {
+            warn("has not started yet. Check that its broker can be reached.");
+          }
+        });
     connecting = true;
     try {
       container.start();
@@ -116,11 +115,10 @@ final class ManagedListener {
     attempt.cancel(/* mayInterruptIfRunning= */ true);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     stopped = result;
-    executor.execute(
-        () -> {
-          stopOnCurrentThread();
-          completeWhenStopped(result);
-        });
+    executor.execute(() -> {
+      stopOnCurrentThread();
+      completeWhenStopped(result);
+    });
   }
 
   private void completeWhenStopped(CompletableFuture<Boolean> result) {

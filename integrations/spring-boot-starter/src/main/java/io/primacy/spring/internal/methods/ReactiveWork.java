@@ -65,18 +65,17 @@ final class ReactiveWork {
    */
   private static Flux<Object> onLeader(
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
-    return Flux.from(
-        subscriber -> {
-          try {
-            if (!methods.runSubscription(
-                method,
-                leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
-              standby.subscribe(subscriber);
-            }
-          } catch (NotLeadingException refusedTransaction) { // A publisher must not throw.
-            Flux.error(refusedTransaction).subscribe(subscriber);
-          }
-        });
+    return Flux.from(subscriber -> {
+      try {
+        if (!methods.runSubscription(
+            method,
+            leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
+          standby.subscribe(subscriber);
+        }
+      } catch (NotLeadingException refusedTransaction) { // A publisher must not throw.
+        Flux.error(refusedTransaction).subscribe(subscriber);
+      }
+    });
   }
 
   /**
@@ -95,12 +94,11 @@ final class ReactiveWork {
       job.include(result);
     }
     Mono<Object> finalCheck =
-        Mono.defer(
-            () ->
-                leadership.isHeld() && !subscription.isCancelled()
-                    ? Mono.empty()
-                    : Mono.error(
-                        NotLeadingException.during(leadership.election(), leadership.token())));
+        Mono.defer(() ->
+            leadership.isHeld() && !subscription.isCancelled()
+                ? Mono.empty()
+                : Mono.error(
+                    NotLeadingException.during(leadership.election(), leadership.token())));
     return work.takeUntilOther(cancelled.asMono())
         .concatWith(finalCheck)
         .doOnComplete(() -> result.complete(true))

@@ -75,9 +75,8 @@ final class SkippedCalls {
         || Stream.concat(
                 Arrays.stream(method.getParameterTypes()),
                 listener == null ? Stream.empty() : Arrays.stream(listener.classes()))
-            .anyMatch(
-                event ->
-                    SpringApplicationEvent.class.isAssignableFrom(event)
-                        || event == ContextRefreshedEvent.class);
+            .anyMatch(event ->
+                SpringApplicationEvent.class.isAssignableFrom(event)
+                    || event == ContextRefreshedEvent.class);
   }
 }

@@ -170,22 +170,20 @@ public final class TaskOwners
         .map(Task::getRunnable)
         .filter(task -> !annotated.contains(task))
         .collect(Collectors.groupingBy(TaskOwners::withoutProxySuffix))
-        .forEach(
-            (taskName, sameTasks) -> {
-              List<LeaderOnlyMethod> methods =
-                  guarded.stream()
-                      .filter(
-                          found ->
-                              created.contains(found.bean()) && matchesTaskName(found, taskName))
-                      .sorted(Comparator.comparingInt(found -> created.indexOf(found.bean())))
-                      .toList();
-              if (!methods.isEmpty() && checkAllBeansGuarded(methods)) {
-                int tasksPerMethod = sameTasks.size() / methods.size();
-                for (int i = 0; i < tasksPerMethod * methods.size(); i++) {
-                  owners.put(sameTasks.get(i), methods.get(i / tasksPerMethod));
-                }
-              }
-            });
+        .forEach((taskName, sameTasks) -> {
+          List<LeaderOnlyMethod> methods =
+              guarded.stream()
+                  .filter(
+                      found -> created.contains(found.bean()) && matchesTaskName(found, taskName))
+                  .sorted(Comparator.comparingInt(found -> created.indexOf(found.bean())))
+                  .toList();
+          if (!methods.isEmpty() && checkAllBeansGuarded(methods)) {
+            int tasksPerMethod = sameTasks.size() / methods.size();
+            for (int i = 0; i < tasksPerMethod * methods.size(); i++) {
+              owners.put(sameTasks.get(i), methods.get(i / tasksPerMethod));
+            }
+          }
+        });
   }
 
   /**

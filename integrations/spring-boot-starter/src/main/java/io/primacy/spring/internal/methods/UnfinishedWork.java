@@ -72,20 +72,18 @@ final class UnfinishedWork {
   }
 
   private void cancel(Method method, Future<?> work, String reason) {
-    logWriter.write(
-        () ->
-            LOG.log(
-                Level.WARNING,
-                "Cancelled the work of {0}, because {1} A task that ignores"
-                    + " cancellation, as that of a CompletableFuture does, keeps running.",
-                method,
-                reason));
+    logWriter.write(() ->
+        LOG.log(
+            Level.WARNING,
+            "Cancelled the work of {0}, because {1} A task that ignores"
+                + " cancellation, as that of a CompletableFuture does, keeps running.",
+            method,
+            reason));
     try {
       work.cancel(/* mayInterruptIfRunning= */ true);
     } catch (RuntimeException e) {
-      logWriter.write(
-          () ->
-              LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e));
+      logWriter.write(() ->
+          LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e));
     }
   }
 }

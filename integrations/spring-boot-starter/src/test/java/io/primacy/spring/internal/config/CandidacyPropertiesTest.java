@@ -99,13 +99,8 @@ final class CandidacyPropertiesTest {
       Operations operations = big.bean(Elections.class).operations();
       Actor alice = new Actor("alice", "drill");
       await("small takes over")
-          .until(
-              () ->
-                  operations
-                      .handOver(election, "small", alice)
-                      .toCompletableFuture()
-                      .join()
-                      .isDone());
+          .until(() ->
+              operations.handOver(election, "small", alice).toCompletableFuture().join().isDone());
 
       assertThat(small.bean(SlowToStart.class).wasCutShort.get(2, TimeUnit.MINUTES)).isFalse();
       await("big leads again").until(big::leads);

@@ -83,12 +83,11 @@ final class DifficultValuesTest {
       StringBuilder yaml = new StringBuilder();
       Map<String, Object> variables = new HashMap<>();
       Properties properties = new Properties();
-      values.forEach(
-          (key, value) -> {
-            yaml.append(key).append(": ").append(inYaml(value)).append("\n");
-            variables.put(key.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT), value);
-            properties.setProperty(key, value);
-          });
+      values.forEach((key, value) -> {
+        yaml.append(key).append(": ").append(inYaml(value)).append("\n");
+        variables.put(key.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT), value);
+        properties.setProperty(key, value);
+      });
       StringWriter text = new StringWriter();
       properties.store(text, null);
       return switch (this) {

@@ -65,10 +65,9 @@ class KubernetesTest {
     ByteArrayResource token = new ByteArrayResource("token".getBytes(StandardCharsets.UTF_8));
     return new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
-        .withInitializer(
-            context ->
-                context.addProtocolResolver(
-                    (file, others) -> file.equals(StoreChoice.TOKEN_FILE) ? token : null))
+        .withInitializer(context ->
+            context.addProtocolResolver(
+                (file, others) -> file.equals(StoreChoice.TOKEN_FILE) ? token : null))
         .withPropertyValues(
             "spring.application.name=payments",
             "KUBERNETES_SERVICE_HOST=127.0.0.1",
@@ -78,12 +77,11 @@ class KubernetesTest {
   @Test
   void withoutADataSourceTheElectionsAreInLeaseObjects() throws IOException {
     pod()
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              String path = String.valueOf(requests.poll(1, TimeUnit.MINUTES));
-              assertThat(path).contains("/namespaces/shop/leases");
-            });
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          String path = String.valueOf(requests.poll(1, TimeUnit.MINUTES));
+          assertThat(path).contains("/namespaces/shop/leases");
+        });
   }
 
   @Test
@@ -92,10 +90,9 @@ class KubernetesTest {
         .withBean(
             DataSource.class,
             () -> new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:1/payments"))
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              assertEquals("postgres", context.getBean(Elections.class).config().provider().name());
-            });
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          assertEquals("postgres", context.getBean(Elections.class).config().provider().name());
+        });
   }
 }

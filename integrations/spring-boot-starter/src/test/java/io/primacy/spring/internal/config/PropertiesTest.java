@@ -86,24 +86,21 @@ final class PropertiesTest {
     application
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withPropertyValues("primacy.election.timing.drainLimit=7s")
-        .withInitializer(
-            context ->
-                context
-                    .getEnvironment()
-                    .getPropertySources()
-                    .addFirst(
-                        new SystemEnvironmentPropertySource("test-systemEnvironment", variables)))
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              Elections elections = context.getBean(Elections.class);
-              Timing timing = elections.config().timing();
-              assertEquals(Duration.ofSeconds(2), timing.renewEvery());
-              assertEquals(Duration.ofSeconds(1), timing.callTimeout());
-              assertEquals(0.02, timing.clockDrift());
-              assertEquals(Duration.ofSeconds(7), timing.drainLimit());
-              assertEquals("/etc/key", elections.config().settings().get(KEY_FILE));
-            });
+        .withInitializer(context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables)))
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          Elections elections = context.getBean(Elections.class);
+          Timing timing = elections.config().timing();
+          assertEquals(Duration.ofSeconds(2), timing.renewEvery());
+          assertEquals(Duration.ofSeconds(1), timing.callTimeout());
+          assertEquals(0.02, timing.clockDrift());
+          assertEquals(Duration.ofSeconds(7), timing.drainLimit());
+          assertEquals("/etc/key", elections.config().settings().get(KEY_FILE));
+        });
   }
 
   @ParameterizedTest
@@ -118,12 +115,11 @@ final class PropertiesTest {
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
         .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(file))
-        .run(
-            context -> {
-              ElectionsConfig config = context.getBean(Elections.class).config();
-              assertEquals("0123", config.settings().get(USER));
-              assertEquals("0123", config.settings().get(PASSWORD));
-            });
+        .run(context -> {
+          ElectionsConfig config = context.getBean(Elections.class).config();
+          assertEquals("0123", config.settings().get(USER));
+          assertEquals("0123", config.settings().get(PASSWORD));
+        });
   }
 
   @ParameterizedTest
@@ -186,16 +182,15 @@ final class PropertiesTest {
     application
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(file))
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              ElectionsConfig config = context.getBean(Elections.class).config();
-              assertEquals("2024.1", config.namespace());
-              assertEquals("0123", config.settings().get(USER));
-              assertEquals("00123456", config.settings().get(PASSWORD));
-              assertEquals(List.of("a:1", "b:2"), config.settings().get(SERVERS));
-              assertEquals(Map.of("mode", "0640"), config.settings().below(CLIENT));
-            });
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          ElectionsConfig config = context.getBean(Elections.class).config();
+          assertEquals("2024.1", config.namespace());
+          assertEquals("0123", config.settings().get(USER));
+          assertEquals("00123456", config.settings().get(PASSWORD));
+          assertEquals(List.of("a:1", "b:2"), config.settings().get(SERVERS));
+          assertEquals(Map.of("mode", "0640"), config.settings().below(CLIENT));
+        });
   }
 
   /** Spring has read the file completely, but it can have become larger. */
@@ -217,10 +212,8 @@ final class PropertiesTest {
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
         .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(file))
-        .run(
-            context ->
-                assertEquals(
-                    "0123", context.getBean(Elections.class).config().settings().get(USER)));
+        .run(context ->
+            assertEquals("0123", context.getBean(Elections.class).config().settings().get(USER)));
     assertThat(reads.get()).isGreaterThan(1);
   }
 
@@ -271,12 +264,11 @@ final class PropertiesTest {
       application
           .withBean(ElectionProvider.class, StoreWithSetting::new)
           .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
-          .withInitializer(
-              context ->
-                  context
-                      .getEnvironment()
-                      .getPropertySources()
-                      .addFirst(new MapPropertySource("application", Map.of(key, value))))
+          .withInitializer(context ->
+              context
+                  .getEnvironment()
+                  .getPropertySources()
+                  .addFirst(new MapPropertySource("application", Map.of(key, value))))
           .run(context -> assertNull(context.getStartupFailure()));
     }
     assertThat(log.messages()).hasSize(1);
@@ -293,10 +285,8 @@ final class PropertiesTest {
         .withPropertyValues(
             "primacy.election.simulated.key-file=/etc/key",
             mark + "primacy.election.namespace=north")
-        .run(
-            context ->
-                assertThat(context.getBean(Elections.class).config().namespace())
-                    .isEqualTo("north"));
+        .run(context ->
+            assertThat(context.getBean(Elections.class).config().namespace()).isEqualTo("north"));
   }
 
   @ParameterizedTest
@@ -321,11 +311,10 @@ final class PropertiesTest {
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
         .withPropertyValues(key + "=" + value)
-        .run(
-            context -> {
-              String report = analysis(context.getStartupFailure()).getDescription();
-              assertThat(report).contains(message);
-            });
+        .run(context -> {
+          String report = analysis(context.getStartupFailure()).getDescription();
+          assertThat(report).contains(message);
+        });
   }
 
   @Test
@@ -333,23 +322,21 @@ final class PropertiesTest {
     application
         .withBean(ElectionProvider.class, StoreWithSetting::new)
         .withPropertyValues("primacy.elections=", "primacy.election.simulated.key-file=/etc/key")
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              assertEquals("payments", context.getBean(LeaderElection.class).name());
-            });
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          assertEquals("payments", context.getBean(LeaderElection.class).name());
+        });
   }
 
   @Test
   void anotherDatabaseIsRefusedWithTheNamesThatSpringUses() {
     application
         .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:payments"))
-        .run(
-            context -> {
-              String message = String.valueOf(context.getStartupFailure());
-              assertThat(message).contains("set primacy.election.postgres.url");
-              assertThat(message).contains("add io.primacy:primacy-tck in test scope");
-            });
+        .run(context -> {
+          String message = String.valueOf(context.getStartupFailure());
+          assertThat(message).contains("set primacy.election.postgres.url");
+          assertThat(message).contains("add io.primacy:primacy-tck in test scope");
+        });
   }
 
   @Test
@@ -357,14 +344,13 @@ final class PropertiesTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
         .withBean(ElectionProvider.class, StoreWithSetting::new)
-        .run(
-            context -> {
-              FailureAnalysis report = analysis(context.getStartupFailure());
-              assertEquals(
-                  "Set spring.application.name. All instances with the same name elect one leader.",
-                  report.getDescription());
-              assertNull(report.getAction());
-            });
+        .run(context -> {
+          FailureAnalysis report = analysis(context.getStartupFailure());
+          assertEquals(
+              "Set spring.application.name. All instances with the same name elect one leader.",
+              report.getDescription());
+          assertNull(report.getAction());
+        });
   }
 
   /* As Spring Boot finds it when an application does not start. */
@@ -387,11 +373,10 @@ final class PropertiesTest {
         .withBean(
             DataSource.class,
             () -> new LazyConnectionDataSourceProxy((DataSource) traced.getProxy()))
-        .run(
-            context -> {
-              assertNull(context.getStartupFailure());
-              assertEquals("payments", context.getBean(LeaderElection.class).name());
-            });
+        .run(context -> {
+          assertNull(context.getStartupFailure());
+          assertEquals("payments", context.getBean(LeaderElection.class).name());
+        });
   }
 
   private final class StoreWithSetting implements ElectionProvider {

@@ -115,11 +115,10 @@ class StoreChoiceTest {
       variables.setProperty("KUBERNETES_SERVICE_HOST", "10.0.0.1");
     }
     DefaultResourceLoader files = new DefaultResourceLoader();
-    files.addProtocolResolver(
-        (file, others) ->
-            token && file.equals(StoreChoice.TOKEN_FILE)
-                ? new ByteArrayResource(new byte[] {'t'})
-                : new DescriptiveResource("no file"));
+    files.addProtocolResolver((file, others) ->
+        token && file.equals(StoreChoice.TOKEN_FILE)
+            ? new ByteArrayResource(new byte[] {'t'})
+            : new DescriptiveResource("no file"));
 
     assertEquals(expected, StoreChoice.inPod(variables, files));
   }

@@ -143,10 +143,9 @@ public final class LeaderJobsTest {
           .as(reports.threads()::toString)
           .startsWith("scheduling-");
       await("its end is recorded")
-          .until(
-              () ->
-                  recorded(first).containsKey("reports.daily")
-                      && recorded(first).get("reports.daily").result() == Result.SUCCEEDED);
+          .until(() ->
+              recorded(first).containsKey("reports.daily")
+                  && recorded(first).get("reports.daily").result() == Result.SUCCEEDED);
       assertEquals(Set.of("reports.daily"), recorded(first).keySet(), "short periods are not kept");
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         Reports others = second.bean(Reports.class);
@@ -406,13 +405,12 @@ public final class LeaderJobsTest {
       }
       PrimacyLifecycle lifecycle = instance.bean(PrimacyLifecycle.class);
       await("all runs are recorded")
-          .until(
-              () ->
-                  lifecycle.jobs("cleaning").status().stream()
-                      .filter(job -> job.stored().isPresent())
-                      .map(JobStatus::job)
-                      .toList()
-                      .containsAll(expected));
+          .until(() ->
+              lifecycle.jobs("cleaning").status().stream()
+                  .filter(job -> job.stored().isPresent())
+                  .map(JobStatus::job)
+                  .toList()
+                  .containsAll(expected));
       assertEquals(8, lifecycle.jobs("cleaning").status().size());
       assertEquals(Set.of("old-name", "plain.scheduledByCode"), recorded(instance).keySet());
     }

@@ -337,11 +337,10 @@ final class SameAsSpringTest {
     }
 
     void refresh() {
-      callbacks.forEach(
-          (name, callback) -> {
-            remove(name);
-            callback.run();
-          });
+      callbacks.forEach((name, callback) -> {
+        remove(name);
+        callback.run();
+      });
     }
   }
 

@@ -84,11 +84,10 @@ final class LocksTest {
   void aLockIsReleasedAfterItsTransactionAndWorksAfterARestart() {
     try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
       Locks coins = coins(instance);
-      inMemory.executeWithoutResult(
-          status -> {
-            lock(coins).release().toCompletableFuture().join();
-            assertThat(tryLock(coins, ZERO)).isEmpty();
-          });
+      inMemory.executeWithoutResult(status -> {
+        lock(coins).release().toCompletableFuture().join();
+        assertThat(tryLock(coins, ZERO)).isEmpty();
+      });
       lock(coins).close();
 
       instance.context().stop();
@@ -104,26 +103,23 @@ final class LocksTest {
         Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
       LockRegistry registry = instance.bean(LockRegistry.class);
       Lock lock = registry.obtain("any length ".repeat(100));
-      inMemory.executeWithoutResult(
-          status -> {
-            for (int i = 0; i < 2; i++) {
-              lock.lock();
-              lock.unlock();
-            }
-            assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
-            assertThat(isFreeForAnotherThread(lock)).isFalse();
-            assertThat(isFreeForAnotherThread(registry.obtain("any length ".repeat(101)))).isTrue();
-          });
+      inMemory.executeWithoutResult(status -> {
+        for (int i = 0; i < 2; i++) {
+          lock.lock();
+          lock.unlock();
+        }
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        assertThat(isFreeForAnotherThread(lock)).isFalse();
+        assertThat(isFreeForAnotherThread(registry.obtain("any length ".repeat(101)))).isTrue();
+      });
       assertThat(isFreeForAnotherThread(lock)).isTrue();
 
-      assertThatThrownBy(
-              () ->
-                  inMemory.executeWithoutResult(
-                      status -> {
-                        lock.lock();
-                        lock.unlock();
-                        store.loseLeadershipNow("n1");
-                      }))
+      assertThatThrownBy(() ->
+              inMemory.executeWithoutResult(status -> {
+                lock.lock();
+                lock.unlock();
+                store.loseLeadershipNow("n1");
+              }))
           .hasMessageContaining("was lost");
       assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(17));
     }
@@ -186,10 +182,9 @@ final class LocksTest {
           }
         };
 
-    assertThatThrownBy(
-            () ->
-                transactions.executeWithoutResult(
-                    status -> TransactionSynchronizationManager.registerSynchronization(callback)))
+    assertThatThrownBy(() ->
+            transactions.executeWithoutResult(
+                status -> TransactionSynchronizationManager.registerSynchronization(callback)))
         .isInstanceOf(IllegalMonitorStateException.class)
         .hasMessageContaining("was lost");
 
@@ -225,10 +220,9 @@ final class LocksTest {
       TransactionSynchronizationManager.setActualTransactionActive(true);
       try {
         TransactionEnd.forCurrentTransaction()
-            .onEnd(
-                status -> {
-                  throw new IllegalMonitorStateException("thrown by a test");
-                });
+            .onEnd(status -> {
+              throw new IllegalMonitorStateException("thrown by a test");
+            });
         coins.tryLock(Set.of("a"), "flow", ofMinutes(1)).orElseThrow().close();
         TransactionSynchronizationUtils.triggerAfterCommit();
         assertThat(tryLock(coins, ZERO)).isEmpty();
@@ -281,19 +275,17 @@ final class LocksTest {
           new TransactionalKeys(elections.locks("coins"), Duration.ofMillis(1));
       Lock busy = keys.of(other.keys().iterator().next());
       Lock unlocked = keys.of("b");
-      inMemory.executeWithoutResult(
-          status -> {
-            unlocked.lock();
-            unlocked.unlock();
-            assertThat(busy.tryLock()).isFalse();
-            assertThatThrownBy(busy::unlock).isInstanceOf(IllegalMonitorStateException.class);
+      inMemory.executeWithoutResult(status -> {
+        unlocked.lock();
+        unlocked.unlock();
+        assertThat(busy.tryLock()).isFalse();
+        assertThatThrownBy(busy::unlock).isInstanceOf(IllegalMonitorStateException.class);
 
-            assertThatThrownBy(busy::lockInterruptibly)
-                .isInstanceOf(CannotAcquireLockException.class);
-            Thread.currentThread().interrupt();
-            assertThatThrownBy(busy::lock).hasMessageContaining("may be a deadlock");
-            assertThat(Thread.interrupted()).isTrue();
-          });
+        assertThatThrownBy(busy::lockInterruptibly).isInstanceOf(CannotAcquireLockException.class);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(busy::lock).hasMessageContaining("may be a deadlock");
+        assertThat(Thread.interrupted()).isTrue();
+      });
       assertThat(isFreeForAnotherThread(unlocked)).isTrue();
     }
   }
@@ -346,45 +338,38 @@ final class LocksTest {
       Locks coins = coins(instance);
       Runnable nextHolder =
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    try (HeldLock lock = lock(coins)) {
-                      guard.guard(lock);
-                      sql.update("insert into spent values ('next')");
-                    }
-                  });
+              transactions.executeWithoutResult(status -> {
+                try (HeldLock lock = lock(coins)) {
+                  guard.guard(lock);
+                  sql.update("insert into spent values ('next')");
+                }
+              });
 
       HeldLock frozen = lock(coins);
       assertThatThrownBy(() -> guard.guard(frozen))
           .isInstanceOf(IllegalTransactionStateException.class);
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status -> {
-                        guard.guard(frozen);
-                        sql.update("insert into spent values ('late')");
-                        store.loseLeadershipNow("n1");
-                        CompletableFuture.runAsync(nextHolder, task -> new Thread(task).start())
-                            .join();
-                      }))
+      assertThatThrownBy(() ->
+              transactions.executeWithoutResult(status -> {
+                guard.guard(frozen);
+                sql.update("insert into spent values ('late')");
+                store.loseLeadershipNow("n1");
+                CompletableFuture.runAsync(nextHolder, task -> new Thread(task).start()).join();
+              }))
           .isNotInstanceOf(CompletionException.class);
 
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status -> {
-                        assertThatThrownBy(() -> guard.guard(frozen))
-                            .hasMessageContaining("released or lost");
-                        sql.update("insert into spent values ('ignores the failure')");
-                      }))
+      assertThatThrownBy(() ->
+              transactions.executeWithoutResult(status -> {
+                assertThatThrownBy(() -> guard.guard(frozen))
+                    .hasMessageContaining("released or lost");
+                sql.update("insert into spent values ('ignores the failure')");
+              }))
           .isInstanceOf(PessimisticLockingFailureException.class);
 
       try (HeldLock lock = lock(coins)) {
-        transactions.executeWithoutResult(
-            status -> {
-              guard.guard(lock);
-              status.setRollbackOnly();
-            });
+        transactions.executeWithoutResult(status -> {
+          guard.guard(lock);
+          status.setRollbackOnly();
+        });
         assertThat(lock.isHeld()).isTrue();
       }
       assertThat(sql.queryForList("select word from spent", String.class)).containsExactly("next");

@@ -205,18 +205,17 @@ final class LeaderMethodsTest {
   @Test
   void aMethodThatOutlivesItsLeaseBeginsNothingElse() {
     start();
-    assertRefused(
-        () ->
-            call(
-                DIRECT,
-                () -> {
-                  methods.runScheduled("in time", held -> trace.add("in time"));
-                  assertThat(work().hasEnded()).isFalse();
-                  leadership.expire();
-                  assertRefused(this::pay);
-                  assertRefused(() -> methods.admitBeforeQueueing(RUN));
-                  methods.runScheduled("late", held -> trace.add("late"));
-                }));
+    assertRefused(() ->
+        call(
+            DIRECT,
+            () -> {
+              methods.runScheduled("in time", held -> trace.add("in time"));
+              assertThat(work().hasEnded()).isFalse();
+              leadership.expire();
+              assertRefused(this::pay);
+              assertRefused(() -> methods.admitBeforeQueueing(RUN));
+              methods.runScheduled("late", held -> trace.add("late"));
+            }));
     assertThat(trace).containsExactly("in time");
   }
 
@@ -274,12 +273,11 @@ final class LeaderMethodsTest {
     beans.registerSingleton("calls", new Calls());
     var interceptor = new LeaderOnlyInterceptor(beans.getBeanProvider(Calls.class), beans);
     return Stream.of(targets)
-        .map(
-            target -> {
-              ProxyFactory proxy = new ProxyFactory(target);
-              proxy.addAdvice(interceptor);
-              return (Ledger) proxy.getProxy();
-            })
+        .map(target -> {
+          ProxyFactory proxy = new ProxyFactory(target);
+          proxy.addAdvice(interceptor);
+          return (Ledger) proxy.getProxy();
+        })
         .toList();
   }
 

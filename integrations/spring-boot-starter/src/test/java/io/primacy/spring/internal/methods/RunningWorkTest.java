@@ -107,11 +107,10 @@ final class RunningWorkTest {
   @Test
   void nothingIsAdmittedAfterTheLease() {
     Ticket queued = reserve();
-    inCall(
-        call -> {
-          leadership.expire();
-          assertThat(reserve()).isNull();
-        });
+    inCall(call -> {
+      leadership.expire();
+      assertThat(reserve()).isNull();
+    });
     assertThat(begins(Source.OWN, queued)).isFalse();
   }
 
@@ -197,17 +196,15 @@ final class RunningWorkTest {
       }
     }
     JobCall job = newJob();
-    inCall(
-        call -> {
-          call.include("daily", job);
-          job.run(
-              () -> {
-                for (Refusing future : List.of(new Refusing(), new Refusing())) {
-                  call.include(RUN, future);
-                  job.include(future);
-                }
-              });
-        });
+    inCall(call -> {
+      call.include("daily", job);
+      job.run(() -> {
+        for (Refusing future : List.of(new Refusing(), new Refusing())) {
+          call.include(RUN, future);
+          job.include(future);
+        }
+      });
+    });
     Ticket queued = reserve();
     gate.enter(LeadershipStage.CLOSED);
 
@@ -221,42 +218,39 @@ final class RunningWorkTest {
   @Test
   void aFutureThatAMethodReturnsAfterItsInterruptIsCancelled() {
     CompletableFuture<String> future = new CompletableFuture<>();
-    inCall(
-        call -> {
-          interrupt();
-          call.include(RUN, future);
-        });
+    inCall(call -> {
+      interrupt();
+      call.include(RUN, future);
+    });
     assertThat(future).isCancelled();
   }
 
   @Test
   void anInterruptedCallBeginsNoMoreWorkAndLeavesItsThreadClean() {
-    inCall(
-        call -> {
-          gate.enter(LeadershipStage.CLOSED);
-          interrupt();
-          assertThat(Thread.interrupted()).isTrue();
-          assertThat(reserve()).isNull();
-          JobCall job = newJob();
-          call.include("daily", job);
-          job.run(() -> outcomes.add(Outcome.SUCCEEDED));
-          assertThat(outcomes).containsExactly(Outcome.INTERRUPTED);
+    inCall(call -> {
+      gate.enter(LeadershipStage.CLOSED);
+      interrupt();
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(reserve()).isNull();
+      JobCall job = newJob();
+      call.include("daily", job);
+      job.run(() -> outcomes.add(Outcome.SUCCEEDED));
+      assertThat(outcomes).containsExactly(Outcome.INTERRUPTED);
 
-          interrupt();
-          assertThat(Thread.interrupted()).as("it may be cleaning up").isFalse();
-          work.interrupt("the time is up.", /* includeInterrupted= */ true);
-          assertThat(Thread.currentThread().isInterrupted()).isTrue();
-        });
+      interrupt();
+      assertThat(Thread.interrupted()).as("it may be cleaning up").isFalse();
+      work.interrupt("the time is up.", /* includeInterrupted= */ true);
+      assertThat(Thread.currentThread().isInterrupted()).isTrue();
+    });
     assertThat(Thread.interrupted()).isFalse();
   }
 
   @Test
   void aCallGoesOnAfterItHasCalledAnotherElection() {
-    inCall(
-        call -> {
-          requireNonNull(newWork().begin("other", () -> Source.OWN, null)).end();
-          assertThat(RunningWork.innermost()).isSameAs(call);
-        });
+    inCall(call -> {
+      requireNonNull(newWork().begin("other", () -> Source.OWN, null)).end();
+      assertThat(RunningWork.innermost()).isSameAs(call);
+    });
   }
 
   @ParameterizedTest

@@ -147,14 +147,13 @@ final class FailedGuardTest {
       Runnable restore = () -> driver.setDatabaseName(name);
 
       driver.setDatabaseName("unavailable"); // Stands for an outage, or an exhausted pool.
-      assertThatThrownBy(
-              () ->
-                  journal.append(
-                      "first",
-                      () -> {
-                        restore.run();
-                        TransactionSynchronizationManager.registerSynchronization(new TimedOut());
-                      }))
+      assertThatThrownBy(() ->
+              journal.append(
+                  "first",
+                  () -> {
+                    restore.run();
+                    TransactionSynchronizationManager.registerSynchronization(new TimedOut());
+                  }))
           .rootCause()
           .hasMessageContaining("unavailable");
       journal.append("second", () -> {});
@@ -169,11 +168,10 @@ final class FailedGuardTest {
       assertThat(journal.read(restore)).containsExactly("second");
 
       driver.setDatabaseName("unavailable"); // It may write all the same, so it must not commit.
-      journal.read(
-          () -> {
-            restore.run();
-            assertThat(currentTransactionStatus().isRollbackOnly()).isTrue();
-          });
+      journal.read(() -> {
+        restore.run();
+        assertThat(currentTransactionStatus().isRollbackOnly()).isTrue();
+      });
 
       // Without synchronization, no callback can refuse the commit.
       instance

@@ -263,11 +263,10 @@ final class FencedConnectionsTest {
     assertThat(output).doesNotContain("fenced = true");
 
     replaceLeader();
-    ways.forEach(
-        (name, way) ->
-            assertThatThrownBy(() -> leader.work(way), name)
-                .as(name)
-                .isInstanceOf(NotLeadingException.class));
+    ways.forEach((name, way) ->
+        assertThatThrownBy(() -> leader.work(way), name)
+            .as(name)
+            .isInstanceOf(NotLeadingException.class));
     assertThat(rows("entry")).isEqualTo(ways.size());
 
     var active = instance.bean(MeterRegistry.class).get("jdbc.connections.active").gauge();
@@ -315,12 +314,11 @@ final class FencedConnectionsTest {
     assertThat(output)
         .containsOnlyOnce("Leader.work has @LeaderOnly(fenced = true), but changed rows");
 
-    assertStopped(
-        () -> {
-          store.loseLeadershipNow("n1");
-          // Code that retries or skips after an SQL error must not carry on.
-          assertThatThrownBy(this::insert).isInstanceOf(NotLeadingException.class);
-        });
+    assertStopped(() -> {
+      store.loseLeadershipNow("n1");
+      // Code that retries or skips after an SQL error must not carry on.
+      assertThatThrownBy(this::insert).isInstanceOf(NotLeadingException.class);
+    });
     assertThat(rows("entry")).isEqualTo(3);
   }
 
@@ -346,15 +344,13 @@ final class FencedConnectionsTest {
     start(server.dataSource(), canBeWrapped);
     assertThat(output.toString().contains("cannot wrap the data source 'source'"))
         .isEqualTo(!canBeWrapped);
-    assertThatThrownBy(
-            () ->
-                inTransaction(
-                    () -> {
-                      // Code that holds the data source itself takes part in the same transaction.
-                      new JdbcTemplate(chosen.get()).update(INSERT);
-                      leader.work(() -> {});
-                      replaceLeader();
-                    }))
+    assertThatThrownBy(() ->
+            inTransaction(() -> {
+              // Code that holds the data source itself takes part in the same transaction.
+              new JdbcTemplate(chosen.get()).update(INSERT);
+              leader.work(() -> {});
+              replaceLeader();
+            }))
         .hasCauseInstanceOf(SQLException.class);
     assertStopped(() -> inTransaction(this::insert));
     // Spring commits what a callback writes after the end of a transaction when it resets the
@@ -385,12 +381,11 @@ final class FencedConnectionsTest {
     replaceLeader();
 
     assertStopped(() -> reporter.work(write));
-    assertStopped(
-        () -> {
-          reporter.work(() -> {});
-          FenceScope.runOutside(() -> {});
-          inTransaction(() -> fail("A former leader must not even begin its work."));
-        });
+    assertStopped(() -> {
+      reporter.work(() -> {});
+      FenceScope.runOutside(() -> {});
+      inTransaction(() -> fail("A former leader must not even begin its work."));
+    });
     assertThat(rows("entry")).isZero();
   }
 
@@ -483,13 +478,11 @@ final class FencedConnectionsTest {
     assertStopped(insertFor(tenant, "north"));
     TransactionTemplate savepoint = new TransactionTemplate(transactions.getTransactionManager());
     savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-    assertStopped(
-        () ->
-            inTransaction(
-                () -> {
-                  insertFor(tenant, "north").run();
-                  savepoint.executeWithoutResult(status -> {});
-                }));
+    assertStopped(() ->
+        inTransaction(() -> {
+          insertFor(tenant, "north").run();
+          savepoint.executeWithoutResult(status -> {});
+        }));
 
     assertThat(rows("north.entry")).isEqualTo(1);
     assertThat(rows("entry")).isZero();
@@ -498,11 +491,10 @@ final class FencedConnectionsTest {
 
   private Work insertFor(AtomicReference<String> tenant, String name) {
     return () ->
-        inTransaction(
-            () -> {
-              tenant.set(name);
-              insert();
-            });
+        inTransaction(() -> {
+          tenant.set(name);
+          insert();
+        });
   }
 
   @ParameterizedTest

@@ -150,11 +150,10 @@ final class FencedTransactionsTest {
       Payments payments = instance.bean(Payments.class);
       Bookings bookings = instance.bean(Bookings.class);
       await("methods run")
-          .until(
-              () -> {
-                payments.pay("first", () -> {});
-                return bookings.list().size() == 2;
-              });
+          .until(() -> {
+            payments.pay("first", () -> {});
+            return bookings.list().size() == 2;
+          });
       assertEquals(List.of("first", "first, separate"), payments.list());
 
       // As if this process was suspended: it still believes that it leads.
@@ -193,12 +192,11 @@ final class FencedTransactionsTest {
 
     @LeaderOnly(fenced = true)
     void nested(Runnable between) {
-      transactions.executeWithoutResult(
-          outer -> {
-            between.run();
-            transactions.executeWithoutResult(
-                inner -> database.execute("insert into job values ('inner')"));
-          });
+      transactions.executeWithoutResult(outer -> {
+        between.run();
+        transactions.executeWithoutResult(
+            inner -> database.execute("insert into job values ('inner')"));
+      });
     }
   }
 
@@ -265,11 +263,10 @@ final class FencedTransactionsTest {
     try (Instance instance = Instance.start(store, "n1", JdbcApplication.class)) {
       Jobs jobs = instance.bean(Jobs.class);
       await("methods run")
-          .until(
-              () -> {
-                jobs.nested(() -> {});
-                return count(database) == 1;
-              });
+          .until(() -> {
+            jobs.nested(() -> {});
+            return count(database) == 1;
+          });
       assertThrows(Exception.class, () -> jobs.nested(FencedTransactionsTest::replaceLeader));
       assertEquals(1, count(database));
     }
@@ -342,11 +339,10 @@ final class FencedTransactionsTest {
       AtomicBoolean hasRun = new AtomicBoolean();
       await("the method runs again")
           .ignoreExceptionsInstanceOf(NotLeadingException.class)
-          .until(
-              () -> {
-                sweeper.sweep(() -> hasRun.set(true));
-                return hasRun.get();
-              });
+          .until(() -> {
+            sweeper.sweep(() -> hasRun.set(true));
+            return hasRun.get();
+          });
 
       assertThat(output)
           .contains("has lost commits")

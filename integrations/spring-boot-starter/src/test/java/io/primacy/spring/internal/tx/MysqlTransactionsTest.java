@@ -118,11 +118,10 @@ final class MysqlTransactionsTest {
         Instance.start(store, "n1", Application.class, settings.toArray(String[]::new));
     instance.awaitLeadership();
     await("methods run")
-        .until(
-            () -> {
-              instance.bean(Payments.class).payEach(() -> {});
-              return !instance.bean(Bookings.class).list().isEmpty();
-            });
+        .until(() -> {
+          instance.bean(Payments.class).payEach(() -> {});
+          return !instance.bean(Bookings.class).list().isEmpty();
+        });
     database.execute("delete from payment");
     return instance;
   }
@@ -170,12 +169,11 @@ final class MysqlTransactionsTest {
         assertThrows(
             Exception.class,
             () ->
-                payments.pay(
-                    () -> {
-                      same.update("call book('in time')");
-                      replaceLeader();
-                      same.update("call book('late')");
-                    }));
+                payments.pay(() -> {
+                  same.update("call book('in time')");
+                  replaceLeader();
+                  same.update("call book('late')");
+                }));
         unfenced.commit();
       }
       assertEquals(
@@ -206,11 +204,10 @@ final class MysqlTransactionsTest {
       assertThrows(
           NotLeadingException.class,
           () ->
-              payments.pay(
-                  () -> {
-                    same.execute("create table other (id int)");
-                    database.update("update primacy_fence set token = token + 1");
-                  }));
+              payments.pay(() -> {
+                same.execute("create table other (id int)");
+                database.update("update primacy_fence set token = token + 1");
+              }));
       assertEquals(List.of("before"), instance.bean(Bookings.class).list());
     }
   }

@@ -184,48 +184,43 @@ final class StandbyResponseTest {
       throws Exception {
     try (Instance leader = Instance.start(store, "n1", Leader.class)) {
       leader.awaitLeadership();
-      run.accept(
-          context -> {
-            TestPropertyValues.of("spring.application.name=payments", "primacy.election.node=n2")
-                .applyTo(context);
-            GenericApplicationContext beans = (GenericApplicationContext) context;
-            beans.registerBean(
-                "store",
-                ElectionProvider.class,
-                () -> store,
-                bean -> ((AbstractBeanDefinition) bean).setDestroyMethodName(""));
-            beans.registerBean("machine", Environment.class, () -> store.machine("n2"));
-          });
+      run.accept(context -> {
+        TestPropertyValues.of("spring.application.name=payments", "primacy.election.node=n2")
+            .applyTo(context);
+        GenericApplicationContext beans = (GenericApplicationContext) context;
+        beans.registerBean(
+            "store",
+            ElectionProvider.class,
+            () -> store,
+            bean -> ((AbstractBeanDefinition) bean).setDestroyMethodName(""));
+        beans.registerBean("machine", Environment.class, () -> store.machine("n2"));
+      });
     }
   }
 
   @Test
   @Tag("slow")
   void aStandbyWithWebFluxAnswersThatTheServiceIsUnavailable() throws Exception {
-    runStandby(
-        joins ->
-            new ReactiveWebApplicationContextRunner()
-                .withInitializer(joins)
-                .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
-                .withUserConfiguration(ReactiveApplication.class)
-                .run(
-                    context -> {
-                      assertNull(context.getStartupFailure());
-                      WebTestClient browser =
-                          WebTestClient.bindToApplicationContext(context)
-                              .configureClient()
-                              .responseTimeout(Duration.ofSeconds(20))
-                              .build();
-                      for (String path :
-                          new String[] {"/pay", "/balance", "/function", "/other-thread"}) {
-                        assertRefused(browser.get().uri(path));
-                      }
-                      assertRefused(browser.post().uri("/body").bodyValue("12"));
-                      assertEquals(421, answer(browser.get().uri("/handled")).getStatus().value());
-                      assertEquals(
-                          500, answer(browser.get().uri("/interrupted")).getStatus().value());
-                      assertEquals(0, context.getBean(Payments.class).paid());
-                    }));
+    runStandby(joins ->
+        new ReactiveWebApplicationContextRunner()
+            .withInitializer(joins)
+            .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
+            .withUserConfiguration(ReactiveApplication.class)
+            .run(context -> {
+              assertNull(context.getStartupFailure());
+              WebTestClient browser =
+                  WebTestClient.bindToApplicationContext(context)
+                      .configureClient()
+                      .responseTimeout(Duration.ofSeconds(20))
+                      .build();
+              for (String path : new String[] {"/pay", "/balance", "/function", "/other-thread"}) {
+                assertRefused(browser.get().uri(path));
+              }
+              assertRefused(browser.post().uri("/body").bodyValue("12"));
+              assertEquals(421, answer(browser.get().uri("/handled")).getStatus().value());
+              assertEquals(500, answer(browser.get().uri("/interrupted")).getStatus().value());
+              assertEquals(0, context.getBean(Payments.class).paid());
+            }));
   }
 
   private static void assertRefused(WebTestClient.RequestHeadersSpec<?> request) {
@@ -240,33 +235,29 @@ final class StandbyResponseTest {
 
   @Test
   void aStandbyAnswersThatTheServiceIsUnavailable() throws Exception {
-    runStandby(
-        joins ->
-            new WebApplicationContextRunner()
-                .withInitializer(joins)
-                .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
-                .withUserConfiguration(Application.class)
-                .run(
-                    context -> {
-                      assertNull(context.getStartupFailure());
-                      MockMvc browser = MockMvcBuilders.webAppContextSetup(context).build();
-                      for (String path : new String[] {"/pay", "/balance"}) {
-                        MockHttpServletResponse answer =
-                            browser.perform(get(path)).andReturn().getResponse();
-                        assertEquals(503, answer.getStatus(), path);
-                        assertEquals("1", answer.getHeader("Retry-After"), path);
-                      }
-                      assertEquals(
-                          421,
-                          browser.perform(get("/handled")).andReturn().getResponse().getStatus());
-                      assertThrows(
-                          ServletException.class, () -> browser.perform(get("/interrupted")));
+    runStandby(joins ->
+        new WebApplicationContextRunner()
+            .withInitializer(joins)
+            .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
+            .withUserConfiguration(Application.class)
+            .run(context -> {
+              assertNull(context.getStartupFailure());
+              MockMvc browser = MockMvcBuilders.webAppContextSetup(context).build();
+              for (String path : new String[] {"/pay", "/balance"}) {
+                MockHttpServletResponse answer =
+                    browser.perform(get(path)).andReturn().getResponse();
+                assertEquals(503, answer.getStatus(), path);
+                assertEquals("1", answer.getHeader("Retry-After"), path);
+              }
+              assertEquals(
+                  421, browser.perform(get("/handled")).andReturn().getResponse().getStatus());
+              assertThrows(ServletException.class, () -> browser.perform(get("/interrupted")));
 
-                      // Without a request, as from a scheduler: no exception.
-                      Payments payments = context.getBean(Payments.class);
-                      CompletableFuture.runAsync(payments::pay, OwnThread::start)
-                          .get(120, TimeUnit.SECONDS);
-                      assertEquals(0, payments.paid());
-                    }));
+              // Without a request, as from a scheduler: no exception.
+              Payments payments = context.getBean(Payments.class);
+              CompletableFuture.runAsync(payments::pay, OwnThread::start)
+                  .get(120, TimeUnit.SECONDS);
+              assertEquals(0, payments.paid());
+            }));
   }
 }

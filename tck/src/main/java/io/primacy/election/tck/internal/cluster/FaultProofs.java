@@ -126,10 +126,9 @@ public final class FaultProofs {
     CompletableFuture<Boolean> isPrompt =
         client
             .sendWrite(KEY, version, "during the fault")
-            .thenApply(
-                outcome ->
-                    outcome instanceof WriteOutcome.Committed
-                        && cluster.nanoTime() - start < timeout.toNanos())
+            .thenApply(outcome ->
+                outcome instanceof WriteOutcome.Committed
+                    && cluster.nanoTime() - start < timeout.toNanos())
             .toCompletableFuture();
     return cluster.pollUntil(timeout, isPrompt::isDone) && isPrompt.join();
   }

@@ -67,11 +67,10 @@ public final class StoreProbe implements AutoCloseable {
   private static CompletionStage<WriteOutcome> createSession(Client client) {
     return client
         .sendWrite(SESSION, 0, "probe")
-        .thenCompose(
-            outcome ->
-                outcome instanceof WriteOutcome.Unknown unknown
-                    ? CompletableFuture.failedStage(unknown.cause())
-                    : CompletableFuture.completedStage(outcome));
+        .thenCompose(outcome ->
+            outcome instanceof WriteOutcome.Unknown unknown
+                ? CompletableFuture.failedStage(unknown.cause())
+                : CompletableFuture.completedStage(outcome));
   }
 
   private <T> T retry(String operation, Duration timeout, Supplier<CompletionStage<T>> call) {

@@ -56,12 +56,11 @@ public final class ServerContainer implements ManagedServer {
     newContainer.withCreateContainerCmdModifier(this::publishPorts);
     // The output is copied during the start, because Testcontainers removes a container that fails
     // to start, along with its output.
-    newContainer.withLogConsumer(
-        frame -> {
-          if (!isCreated && frame.getBytes() != null) {
-            log.append(frame.getBytes());
-          }
-        });
+    newContainer.withLogConsumer(frame -> {
+      if (!isCreated && frame.getBytes() != null) {
+        log.append(frame.getBytes());
+      }
+    });
     try {
       newContainer.start();
     } catch (RuntimeException e) {

@@ -109,9 +109,8 @@ public final class ServerGroup<S> {
   public List<Integer> reportedFollowers() throws Exception {
     return reportedLeader()
         .map(servers::indexOf)
-        .map(
-            leaderIndex ->
-                IntStream.range(0, size()).filter(i -> i != leaderIndex).boxed().toList())
+        .map(leaderIndex ->
+            IntStream.range(0, size()).filter(i -> i != leaderIndex).boxed().toList())
         .orElse(List.of());
   }
 

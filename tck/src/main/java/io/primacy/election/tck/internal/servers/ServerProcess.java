@@ -201,12 +201,11 @@ public final class ServerProcess implements ManagedServer {
 
   /** Makes the server's file writes fail, by setting its file size limit to zero. */
   public void rejectWrites() throws IOException {
-    runForEachProcess(
-        pid -> {
-          List<String> command = asUserOf(pid);
-          command.addAll(List.of("prlimit", "--pid=" + pid, "--fsize=0:"));
-          return command;
-        });
+    runForEachProcess(pid -> {
+      List<String> command = asUserOf(pid);
+      command.addAll(List.of("prlimit", "--pid=" + pid, "--fsize=0:"));
+      return command;
+    });
   }
 
   private interface Command {

@@ -94,12 +94,11 @@ class SlowdownMeterTest {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 6 * Runtime.getRuntime().availableProcessors(); i++) {
       Thread thread =
-          new Thread(
-              () -> {
-                while (!isDone.get()) {
-                  Thread.onSpinWait();
-                }
-              });
+          new Thread(() -> {
+            while (!isDone.get()) {
+              Thread.onSpinWait();
+            }
+          });
       thread.start();
       threads.add(thread);
     }

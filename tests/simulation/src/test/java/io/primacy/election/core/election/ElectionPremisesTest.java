@@ -270,11 +270,10 @@ class ElectionPremisesTest {
   }
 
   private static ElectionRecord ledBy(Holder holder, long epoch) {
-    return VACANT.with(
-        draft -> {
-          draft.holder = Optional.of(holder);
-          draft.epoch = epoch;
-        });
+    return VACANT.with(draft -> {
+      draft.holder = Optional.of(holder);
+      draft.epoch = epoch;
+    });
   }
 
   private void lead() {

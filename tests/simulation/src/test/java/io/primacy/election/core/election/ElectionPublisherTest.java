@@ -30,26 +30,23 @@ class ElectionPublisherTest {
   void anObserverAddedDuringUpdatesSeesViewsInOrder() throws InterruptedException {
     Publisher publisher = publisher();
     Thread loop =
-        new Thread(
-            () -> {
-              for (int version = 1; version <= VIEWS; version++) {
-                publisher.update(
-                    ElectionState.INITIAL.withRecord(
-                        version, Optional.of(ElectionRecord.EMPTY), 0));
-              }
-            });
+        new Thread(() -> {
+          for (int version = 1; version <= VIEWS; version++) {
+            publisher.update(
+                ElectionState.INITIAL.withRecord(version, Optional.of(ElectionRecord.EMPTY), 0));
+          }
+        });
     List<AtomicLong> last = new ArrayList<>();
     AtomicLong backwards = new AtomicLong();
     loop.start();
     while (loop.isAlive()) {
       AtomicLong seen = new AtomicLong();
       Registration observation =
-          publisher.observe(
-              view -> {
-                if (seen.getAndSet(view.version()) > view.version()) {
-                  backwards.incrementAndGet();
-                }
-              });
+          publisher.observe(view -> {
+            if (seen.getAndSet(view.version()) > view.version()) {
+              backwards.incrementAndGet();
+            }
+          });
       if (last.size() < 3) {
         last.add(seen);
       } else {

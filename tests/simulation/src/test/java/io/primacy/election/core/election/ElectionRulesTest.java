@@ -93,28 +93,20 @@ class ElectionRulesTest {
   }
 
   private void walk(Safety proof) {
-    SmallWorlds.peers(
-        peer ->
-            SmallWorlds.selves(
-                self -> {
-                  for (boolean closing : new boolean[] {false, true}) {
-                    ElectionRules rules =
-                        new ElectionRules(
-                            TIMING,
-                            proof,
-                            n -> peer,
-                            self,
-                            closing,
-                            SmallWorlds.NOW,
-                            SmallWorlds.WALL);
-                    worlds++;
-                    for (int i = 0; i < STATES.size(); i++) {
-                      if ((i + worlds) % EVERY == 0 || MAY_FAIL_BACK.get(i)) {
-                        checker(rules, STATES.get(i), peer);
-                      }
-                    }
-                  }
-                }));
+    SmallWorlds.peers(peer ->
+        SmallWorlds.selves(self -> {
+          for (boolean closing : new boolean[] {false, true}) {
+            ElectionRules rules =
+                new ElectionRules(
+                    TIMING, proof, n -> peer, self, closing, SmallWorlds.NOW, SmallWorlds.WALL);
+            worlds++;
+            for (int i = 0; i < STATES.size(); i++) {
+              if ((i + worlds) % EVERY == 0 || MAY_FAIL_BACK.get(i)) {
+                checker(rules, STATES.get(i), peer);
+              }
+            }
+          }
+        }));
   }
 
   private void checker(ElectionRules rules, ElectionState state, Peer peer) {
@@ -251,11 +243,10 @@ class ElectionRulesTest {
   private static boolean isPaused(ElectionRecord before, ElectionRecord after) {
     return before.directives().all().stream()
         .filter(directive -> directive.kind() == Directive.Kind.PAUSE)
-        .anyMatch(
-            pause ->
-                pause.node().isEmpty()
-                    || pause.node().equals(before.holder().map(Holder::node))
-                    || pause.node().equals(after.holder().map(Holder::node)));
+        .anyMatch(pause ->
+            pause.node().isEmpty()
+                || pause.node().equals(before.holder().map(Holder::node))
+                || pause.node().equals(after.holder().map(Holder::node)));
   }
 
   private static boolean staysOrWasAsked(

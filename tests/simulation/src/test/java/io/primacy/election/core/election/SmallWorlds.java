@@ -76,21 +76,20 @@ final class SmallWorlds {
             for (Optional<Transfer> transfer : transfers()) {
               for (long vacantSince : new long[] {LONG_AGO, NOW}) {
                 ElectionState state =
-                    ElectionState.INITIAL.with(
-                        draft -> {
-                          draft.candidacy = candidacy;
-                          draft.seen = true;
-                          draft.version = record.isPresent() ? VERSION : 0;
-                          draft.record = record;
-                          draft.lastRecord = record;
-                          draft.leadership = leadership;
-                          draft.usedEpoch = usedEpoch;
-                          draft.transfer = transfer;
-                          draft.answer = answer(record);
-                          draft.vacancy =
-                              record.map(r -> new Vacancy(r.epoch(), r.holder(), vacantSince));
-                          draft.better = Optional.of(new BetterCandidate(OTHER, 3, vacantSince));
-                        });
+                    ElectionState.INITIAL.with(draft -> {
+                      draft.candidacy = candidacy;
+                      draft.seen = true;
+                      draft.version = record.isPresent() ? VERSION : 0;
+                      draft.record = record;
+                      draft.lastRecord = record;
+                      draft.leadership = leadership;
+                      draft.usedEpoch = usedEpoch;
+                      draft.transfer = transfer;
+                      draft.answer = answer(record);
+                      draft.vacancy =
+                          record.map(r -> new Vacancy(r.epoch(), r.holder(), vacantSince));
+                      draft.better = Optional.of(new BetterCandidate(OTHER, 3, vacantSince));
+                    });
                 all.add(state);
                 if (transfer.isEmpty() && usedEpoch < 2) {
                   all.add(state.withFloor(1));
@@ -153,13 +152,12 @@ final class SmallWorlds {
             for (ElectionRecord base : epoch == 1 ? operated() : List.of(ElectionRecord.EMPTY)) {
               all.add(
                   Optional.of(
-                      base.with(
-                          draft -> {
-                            draft.epoch = epoch;
-                            draft.recreationWaitMillis = reborn;
-                            draft.holder = holder;
-                            draft.candidates = candidates;
-                          })));
+                      base.with(draft -> {
+                        draft.epoch = epoch;
+                        draft.recreationWaitMillis = reborn;
+                        draft.holder = holder;
+                        draft.candidates = candidates;
+                      })));
             }
           }
         }

@@ -131,11 +131,10 @@ class UserCodeTest {
         assertThrows(
             NotLeadingException.class,
             () ->
-                held.whileHeld(
-                    () -> {
-                      threads.pass(1000);
-                      return "done";
-                    }));
+                held.whileHeld(() -> {
+                  threads.pass(1000);
+                  return "done";
+                }));
     assertEquals(
         "Leadership 7 of 'ledger' ended while the action ran. Only a resource that checks the token"
             + " rejects its late writes.",
@@ -152,10 +151,9 @@ class UserCodeTest {
             IOException.class,
             () ->
                 leadership(7)
-                    .whileHeld(
-                        () -> {
-                          throw failure;
-                        })));
+                    .whileHeld(() -> {
+                      throw failure;
+                    })));
     assertEquals(new FencingToken(7), leadership(7).token());
   }
 
@@ -169,15 +167,14 @@ class UserCodeTest {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       int number = i;
-      serial.execute(
-          () -> {
-            overlaps.addAndGet(running.getAndIncrement());
-            order.add(number);
-            running.decrementAndGet();
-            if (number % 3 == 0) {
-              throw new AssertionError("thrown by a test");
-            }
-          });
+      serial.execute(() -> {
+        overlaps.addAndGet(running.getAndIncrement());
+        order.add(number);
+        running.decrementAndGet();
+        if (number % 3 == 0) {
+          throw new AssertionError("thrown by a test");
+        }
+      });
     }
     serial.execute(pool::shutdown);
     assertTrue(pool.awaitTermination(120, TimeUnit.SECONDS));
@@ -188,12 +185,11 @@ class UserCodeTest {
   @Test
   void userCodeCanBeDistinguishedFromOtherCode() {
     Serial direct = new Serial(Runnable::run);
-    direct.execute(
-        () -> {
-          told.add("outer " + Serial.inUserCode());
-          new Serial(Runnable::run).execute(() -> told.add("inner " + Serial.inUserCode()));
-          told.add("outer " + Serial.inUserCode());
-        });
+    direct.execute(() -> {
+      told.add("outer " + Serial.inUserCode());
+      new Serial(Runnable::run).execute(() -> told.add("inner " + Serial.inUserCode()));
+      told.add("outer " + Serial.inUserCode());
+    });
     told.add("after " + Serial.inUserCode());
     assertEquals(List.of("outer true", "inner true", "outer true", "after false"), told);
   }

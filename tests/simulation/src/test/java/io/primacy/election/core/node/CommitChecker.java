@@ -65,11 +65,10 @@ final class CommitChecker implements FaultyStore.CommitListener {
         before
             .holder()
             .map(Holder::node)
-            .or(
-                () ->
-                    before.transitions().stream()
-                        .reduce((earlier, later) -> later)
-                        .flatMap(released -> released.node().or(released::from)));
+            .or(() ->
+                before.transitions().stream()
+                    .reduce((earlier, later) -> later)
+                    .flatMap(released -> released.node().or(released::from)));
     if (before.directives().isDrained(next.node())) {
       checker.fail("S17: " + next + " is to lead " + election + " though it is drained");
     }

@@ -28,14 +28,13 @@ final class CountingClient {
   void increment(RecordKey key, Runnable then) {
     backend
         .read(key)
-        .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                write(key, found, then);
-              } else {
-                then.run();
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure == null) {
+            write(key, found, then);
+          } else {
+            then.run();
+          }
+        });
   }
 
   private void write(RecordKey key, Optional<StoredRecord> found, Runnable then) {
@@ -45,17 +44,16 @@ final class CountingClient {
     byte[] bytes = Long.toString(next).getBytes(UTF_8);
     backend
         .write(key, expected, bytes)
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof WriteOutcome.Committed committed) {
-                saw(key, Optional.of(new StoredRecord(committed.version(), bytes)));
-                checker.incremented(key, next);
-              } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-                saw(key, conflict.current());
-                checker.require(value(conflict.current()) >= confirmed, "LOST WRITE in " + key);
-              }
-              then.run();
-            });
+        .thenAccept(outcome -> {
+          if (outcome instanceof WriteOutcome.Committed committed) {
+            saw(key, Optional.of(new StoredRecord(committed.version(), bytes)));
+            checker.incremented(key, next);
+          } else if (outcome instanceof WriteOutcome.Conflict conflict) {
+            saw(key, conflict.current());
+            checker.require(value(conflict.current()) >= confirmed, "LOST WRITE in " + key);
+          }
+          then.run();
+        });
   }
 
   private long saw(RecordKey key, Optional<StoredRecord> found) {

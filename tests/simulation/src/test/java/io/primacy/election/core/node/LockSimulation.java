@@ -242,10 +242,9 @@ final class LockSimulation {
   private void checkGeneration(HeldLock lock) {
     store
         .current(new RecordKey(RecordKinds.SESSIONS, lock.holder().node()))
-        .ifPresent(
-            session ->
-                checker.require(
-                    lock.holder().generation() <= session.version(), LockChecker.GENERATION));
+        .ifPresent(session ->
+            checker.require(
+                lock.holder().generation() <= session.version(), LockChecker.GENERATION));
   }
 
   /** At the end, a request is given up while the store still has its write. */
@@ -278,11 +277,9 @@ final class LockSimulation {
       for (LockRecord.Claim claim : LockRecord.decode(bucket.value()).claims()) {
         checker.require(
             running.stream()
-                .noneMatch(
-                    process ->
-                        process.name.equals(claim.holder().node())
-                            && process.node.session().incarnation()
-                                == claim.holder().incarnation()),
+                .noneMatch(process ->
+                    process.name.equals(claim.holder().node())
+                        && process.node.session().incarnation() == claim.holder().incarnation()),
             LockChecker.ORPHAN);
       }
     } catch (UnreadableRecordException e) {

@@ -85,12 +85,11 @@ class LockSimulationTest {
     Optional<Long> found =
         LongStream.range(mutant.seed(), mutant.seed() + SEARCHED_SEEDS)
             .boxed()
-            .filter(
-                seed ->
-                    new LockSimulation(seed, mutant.world(), mutant.checks())
-                        .run()
-                        .filter(mutant.breaks()::contains)
-                        .isPresent())
+            .filter(seed ->
+                new LockSimulation(seed, mutant.world(), mutant.checks())
+                    .run()
+                    .filter(mutant.breaks()::contains)
+                    .isPresent())
             .findFirst();
     assertThat(found).as("a seed that breaks one of %s", mutant.breaks()).isPresent();
     if (found.get() != mutant.seed()) {

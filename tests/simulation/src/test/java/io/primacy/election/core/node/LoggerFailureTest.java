@@ -40,13 +40,12 @@ class LoggerFailureTest {
   void listen() {
     for (Logger logger : loggers) {
       logger.setLevel(Level.INFO);
-      logger.setFilter(
-          line -> {
-            if (messagesLeft-- == 0) {
-              throw new IllegalStateException(line.getMessage());
-            }
-            return false;
-          });
+      logger.setFilter(line -> {
+        if (messagesLeft-- == 0) {
+          throw new IllegalStateException(line.getMessage());
+        }
+        return false;
+      });
     }
   }
 

@@ -79,10 +79,9 @@ class LoopFailureTest extends ManualNodeFixture {
   void aPersistentLinkageErrorInWritesFailsTheNode() {
     lead(node);
     for (int i = 0; i < 100; i++) {
-      store.beforeWrites.add(
-          () -> {
-            throw new NoSuchMethodError("thrown by a test");
-          });
+      store.beforeWrites.add(() -> {
+        throw new NoSuchMethodError("thrown by a test");
+      });
     }
     pass(120_000);
     assertThat(node.failed().toCompletableFuture().getNow(null))
@@ -92,18 +91,16 @@ class LoopFailureTest extends ManualNodeFixture {
   /* A class that Java could not initialize for lack of memory is lost for good, logging's too. */
   @Test
   void aFailedNodeShutsDownEvenIfLoggingThrowsAnError() {
-    endWithoutLog(
-        () -> {
-          throw new NoClassDefFoundError("thrown by a test");
-        });
+    endWithoutLog(() -> {
+      throw new NoClassDefFoundError("thrown by a test");
+    });
   }
 
   @Test
   void aFailedNodeShutsDownEvenIfLoggingThrowsAnException() {
-    endWithoutLog(
-        () -> {
-          throw new IllegalStateException("thrown by a test");
-        });
+    endWithoutLog(() -> {
+      throw new IllegalStateException("thrown by a test");
+    });
   }
 
   private void endWithoutLog(Runnable logging) {
@@ -111,11 +108,10 @@ class LoopFailureTest extends ManualNodeFixture {
     Logger logger = Logger.getLogger(Node.class.getName());
     Level before = logger.getLevel();
     logger.setLevel(Level.ALL);
-    logger.setFilter(
-        line -> {
-          logging.run();
-          return false;
-        });
+    logger.setFilter(line -> {
+      logging.run();
+      return false;
+    });
     store.beforeWrites.add(LoopFailureTest::fail);
     try {
       assertTimeoutPreemptively(Duration.ofSeconds(10), () -> pass(1_010));
@@ -149,11 +145,10 @@ class LoopFailureTest extends ManualNodeFixture {
                 .node("n1")
                 .timing(node.timing())
                 .provider(
-                    new TestProvider(
-                        context -> {
-                          ofStore[0] = context.environment().newLoop("store");
-                          return store;
-                        }))
+                    new TestProvider(context -> {
+                      ofStore[0] = context.environment().newLoop("store");
+                      return store;
+                    }))
                 .build(),
             loop.environment(threadsThatStay));
     lead(other);
@@ -169,10 +164,9 @@ class LoopFailureTest extends ManualNodeFixture {
     node.election("second").campaign(Candidacy.plain(), contender);
     pass(100);
     Logger logger = Logger.getLogger(LeadershipRunner.class.getName());
-    logger.setFilter(
-        line -> {
-          throw new IllegalStateException("thrown by a test");
-        });
+    logger.setFilter(line -> {
+      throw new IllegalStateException("thrown by a test");
+    });
     Level before = logger.getLevel();
     logger.setLevel(Level.ALL);
     store.ignoresWrites = true;
@@ -191,12 +185,11 @@ class LoopFailureTest extends ManualNodeFixture {
   void theFailureHandlerIsRetriedAfterRunningOutOfMemory() {
     NodeLoop failing = new NodeLoop(loop, loop);
     int[] tries = {0};
-    failing.setFailureHandler(
-        () -> {
-          if (++tries[0] < 3) {
-            fail();
-          }
-        });
+    failing.setFailureHandler(() -> {
+      if (++tries[0] < 3) {
+        fail();
+      }
+    });
     failing.execute(LoopFailureTest::fail);
     failing.execute(() -> told.add("ran after the error"));
     loop.run();

@@ -187,11 +187,10 @@ final class MoveSimulation {
         .node
         .operations()
         .move(ANN, !isCalm && scheduler.chance(0.7), moved -> {})
-        .whenComplete(
-            (done, failure) -> {
-              lastFailure = String.valueOf(failure);
-              command.kill();
-            });
+        .whenComplete((done, failure) -> {
+          lastFailure = String.valueOf(failure);
+          command.kill();
+        });
   }
 
   private void restartAll(Stores next) {

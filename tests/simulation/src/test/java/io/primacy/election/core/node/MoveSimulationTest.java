@@ -148,9 +148,8 @@ class MoveSimulationTest {
     Optional<String> found =
         LongStream.rangeClosed(1, SEEDS_FOR_A_MUTANT)
             .filter(seeds)
-            .mapToObj(
-                seed ->
-                    new MoveSimulation(seed, wrong).run().map(what -> "seed " + seed + ": " + what))
+            .mapToObj(seed ->
+                new MoveSimulation(seed, wrong).run().map(what -> "seed " + seed + ": " + what))
             .flatMap(Optional::stream)
             .findFirst();
     System.out.println("wrong variant of a move: " + found.orElse("not detected"));

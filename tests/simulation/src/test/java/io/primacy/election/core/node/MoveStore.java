@@ -82,13 +82,9 @@ final class MoveStore {
       FaultyStore.Link link,
       boolean knowsMoves,
       BiConsumer<RecordKey, byte[]> sent) {
-    return new TestProvider(
-        context ->
-            new Connection(
-                store.provider(machine, link).open(context),
-                context.namespace(),
-                knowsMoves,
-                sent));
+    return new TestProvider(context ->
+        new Connection(
+            store.provider(machine, link).open(context), context.namespace(), knowsMoves, sent));
   }
 
   private final class Connection implements ElectionBackend {
@@ -135,12 +131,11 @@ final class MoveStore {
       return completedFuture(
           Optional.of(keys)
               .filter(all -> lists)
-              .map(
-                  all ->
-                      all.stream()
-                          .filter(key -> store.current(key).isPresent())
-                          .map(key -> namespace + "/" + key)
-                          .collect(Collectors.toCollection(LinkedHashSet::new))));
+              .map(all ->
+                  all.stream()
+                      .filter(key -> store.current(key).isPresent())
+                      .map(key -> namespace + "/" + key)
+                      .collect(Collectors.toCollection(LinkedHashSet::new))));
     }
 
     @Override
@@ -168,10 +163,9 @@ final class MoveStore {
 
     private Optional<StoredRecord> shown(Optional<StoredRecord> found) {
       boolean isUnreadable = !knowsMoves && MoveMark.parse(found).isPresent();
-      return found.map(
-          record ->
-              new StoredRecord(
-                  shown(record.version()), isUnreadable ? "?".getBytes(UTF_8) : record.value()));
+      return found.map(record ->
+          new StoredRecord(
+              shown(record.version()), isUnreadable ? "?".getBytes(UTF_8) : record.value()));
     }
 
     private WriteOutcome shown(WriteOutcome outcome) {

@@ -416,10 +416,9 @@ class NodePremisesTest extends ManualNodeFixture {
     granted.forEach(
         each -> each.ended().thenRun(() -> anyHeld.add(first.isHeld() || granted.get(1).isHeld())));
     atOnce = true;
-    store.beforeWrites.add(
-        () -> {
-          throw new InternalError("thrown by a test");
-        });
+    store.beforeWrites.add(() -> {
+      throw new InternalError("thrown by a test");
+    });
     pass(1_000);
     assertEquals(List.of(false, false), anyHeld);
   }

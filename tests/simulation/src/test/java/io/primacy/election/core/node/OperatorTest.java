@@ -222,9 +222,8 @@ class OperatorTest {
     laid.forEach(directive -> desk.process.operations().set("ledger", directive));
     cluster.runFor(Simulation.LEASE);
     Actor bob = new Actor("bob", "over");
-    laid.forEach(
-        directive ->
-            desk.process.operations().clear("ledger", directive.kind(), directive.node(), bob));
+    laid.forEach(directive ->
+        desk.process.operations().clear("ledger", directive.kind(), directive.node(), bob));
     cluster.runFor(Simulation.LEASE);
     desk.process.operations().clear("ledger", Directive.Kind.PAUSE, Optional.empty(), bob);
     cluster.runFor(Simulation.LEASE);

@@ -104,11 +104,10 @@ final class RandomOperator {
     Operations operations = client.process.operations();
     for (Kind kind : Kind.values()) {
       operations.clear(election, kind, Optional.empty(), OPERATOR).exceptionally(checker::failOn);
-      nodes.forEach(
-          node ->
-              operations
-                  .clear(election, kind, Optional.of(node.name), OPERATOR)
-                  .exceptionally(checker::failOn));
+      nodes.forEach(node ->
+          operations
+              .clear(election, kind, Optional.of(node.name), OPERATOR)
+              .exceptionally(checker::failOn));
     }
     for (SimulatedNode node : nodes) {
       if (node.isUp()

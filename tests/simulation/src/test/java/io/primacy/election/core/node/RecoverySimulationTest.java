@@ -194,12 +194,11 @@ class RecoverySimulationTest {
       for (int i = 0; i < 2; i++) {
         cluster
             .leader()
-            .ifPresent(
-                leader ->
-                    leader
-                        .node
-                        .operations()
-                        .stepDown(ELECTION, true, Duration.ZERO, new Actor("admin", "test")));
+            .ifPresent(leader ->
+                leader
+                    .node
+                    .operations()
+                    .stepDown(ELECTION, true, Duration.ZERO, new Actor("admin", "test")));
         cluster.run(LEASE / 4);
       }
     }

@@ -89,14 +89,13 @@ class RepairTest {
           .process
           .operations()
           .repair(key, version, LEASE, ALICE)
-          .whenComplete(
-              (done, why) -> {
-                if (why == null) {
-                  repaired.complete(null);
-                } else {
-                  repaired.completeExceptionally(why);
-                }
-              });
+          .whenComplete((done, why) -> {
+            if (why == null) {
+              repaired.complete(null);
+            } else {
+              repaired.completeExceptionally(why);
+            }
+          });
       return repaired;
     }
 

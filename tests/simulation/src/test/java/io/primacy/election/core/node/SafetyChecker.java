@@ -132,18 +132,17 @@ final class SafetyChecker {
   /** S14: if a handover is reported as done, its target has become the leader. */
   void handover(String election, String target, CompletionStage<HandoverOutcome> outcome) {
     long before = highestToken.getOrDefault(election, 0L);
-    outcome.whenComplete(
-        (how, failure) -> {
-          note(() -> "the handover of " + election + " to " + target + ": " + how);
-          boolean led =
-              leaders.entrySet().stream()
-                  .filter(entry -> target.isEmpty() || entry.getKey().equals(election + target))
-                  .filter(entry -> entry.getKey().startsWith(election))
-                  .anyMatch(entry -> entry.getValue() > before);
-          if (how != null && how.isDone() && !led && !tokensRestarted.contains(election)) {
-            fail("S14: " + target + " did not begin to lead " + election + " though: " + how);
-          }
-        });
+    outcome.whenComplete((how, failure) -> {
+      note(() -> "the handover of " + election + " to " + target + ": " + how);
+      boolean led =
+          leaders.entrySet().stream()
+              .filter(entry -> target.isEmpty() || entry.getKey().equals(election + target))
+              .filter(entry -> entry.getKey().startsWith(election))
+              .anyMatch(entry -> entry.getValue() > before);
+      if (how != null && how.isDone() && !led && !tokensRestarted.contains(election)) {
+        fail("S14: " + target + " did not begin to lead " + election + " though: " + how);
+      }
+    });
   }
 
   void granted(SimulatedContender contender, Leadership leadership) {

@@ -109,14 +109,13 @@ final class ShardCluster {
     void setSick(boolean fails) {
       sick = fails;
       Internals.administration(process)
-          .adjustShardGroups(
-              chosen -> {
-                Map<String, String> attributes = new TreeMap<>(chosen.attributes());
-                if (fails) {
-                  attributes.put(ShardMembers.HEALTH, "data: failed by the simulation");
-                }
-                return chosen.withAttributes(attributes);
-              });
+          .adjustShardGroups(chosen -> {
+            Map<String, String> attributes = new TreeMap<>(chosen.attributes());
+            if (fails) {
+              attributes.put(ShardMembers.HEALTH, "data: failed by the simulation");
+            }
+            return chosen.withAttributes(attributes);
+          });
     }
 
     /** Lets some running work die, and repeats all earlier reports. */
@@ -195,13 +194,12 @@ final class ShardCluster {
     for (Member member : members.values()) {
       member
           .owned()
-          .forEach(
-              shard -> {
-                Member other = owners.put(shard, member);
-                if (other != null) {
-                  fail("shard " + shard + " has two owners: " + other.name + " and " + member.name);
-                }
-              });
+          .forEach(shard -> {
+            Member other = owners.put(shard, member);
+            if (other != null) {
+              fail("shard " + shard + " has two owners: " + other.name + " and " + member.name);
+            }
+          });
     }
   }
 

@@ -282,11 +282,10 @@ class ShardsSimulationTest {
     long latency = cluster.store.faults.latency;
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos(); // Some owners come late.
     IntStream.rangeClosed(1, 5)
-        .forEach(
-            i -> {
-              cluster.join("n" + i);
-              cluster.runFor(cluster.lease / 2);
-            });
+        .forEach(i -> {
+          cluster.join("n" + i);
+          cluster.runFor(cluster.lease / 2);
+        });
     if (cluster.runUntil(cluster::isBalanced, patience).isEmpty() || cluster.grants != 60) {
       return Optional.of("start: " + cluster.grants + " shards were started");
     }
@@ -402,12 +401,11 @@ class ShardsSimulationTest {
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
     Map<RecordKey, Long> startedAt = new HashMap<>();
     Pattern asksToOwn = Pattern.compile("\ncandidate node=n6 .* priority=1 ");
-    cluster.store.onCommit(
-        (key, before, after) -> {
-          if (asksToOwn.matcher(new String(after, UTF_8)).find()) {
-            startedAt.putIfAbsent(key, cluster.scheduler.now());
-          }
-        });
+    cluster.store.onCommit((key, before, after) -> {
+      if (asksToOwn.matcher(new String(after, UTF_8)).find()) {
+        startedAt.putIfAbsent(key, cluster.scheduler.now());
+      }
+    });
     long slow = Duration.ofMillis(50).toNanos();
     requireTwoTakeoversAtATime(
         cluster,

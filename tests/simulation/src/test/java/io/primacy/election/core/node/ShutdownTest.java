@@ -104,11 +104,10 @@ class ShutdownTest {
     List<Thread> threads = new ArrayList<>();
     threads.add(new Thread(hooks.get(0)));
     threads.add(
-        new Thread(
-            () -> {
-              elections.close();
-              log.add("database closed");
-            }));
+        new Thread(() -> {
+          elections.close();
+          log.add("database closed");
+        }));
     threads.forEach(Thread::start);
     for (Thread thread : threads) {
       thread.join();

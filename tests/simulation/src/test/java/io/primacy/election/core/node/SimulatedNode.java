@@ -70,9 +70,8 @@ final class SimulatedNode {
     ElectionProvider network = cluster.store.provider(machine, link);
     ElectionProvider store =
         cluster.batchesWrites
-            ? new TestProvider(
-                context ->
-                    new BatchingConnection(network.open(context), cluster.store, machine, context))
+            ? new TestProvider(context ->
+                new BatchingConnection(network.open(context), cluster.store, machine, context))
             : network;
     ElectionProvider provider =
         cluster.earlierRelease.contains(name)
@@ -123,13 +122,12 @@ final class SimulatedNode {
     contender
         .handle
         .withdraw()
-        .thenRun(
-            () -> {
-              if (!contender.campaigning) {
-                checker.note(() -> contender + " is out");
-                contender.withdrawn = true;
-              }
-            });
+        .thenRun(() -> {
+          if (!contender.campaigning) {
+            checker.note(() -> contender + " is out");
+            contender.withdrawn = true;
+          }
+        });
   }
 
   void eligible(SimulatedContender contender, boolean eligible) {
@@ -149,11 +147,10 @@ final class SimulatedNode {
     FaultyMachine closed = machine;
     process
         .closeAsync()
-        .thenRun(
-            () -> {
-              checker.note(() -> name + " is closed");
-              closed.kill();
-            });
+        .thenRun(() -> {
+          checker.note(() -> name + " is closed");
+          closed.kill();
+        });
   }
 
   boolean isUp() {

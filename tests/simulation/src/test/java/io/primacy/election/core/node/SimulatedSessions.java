@@ -32,32 +32,28 @@ final class SimulatedSessions implements SharedSessions {
   @Override
   public CompletionStage<Map<String, StoredRecord>> after(String node, int limit) {
     String own = client.namespace + "/sessions/" + node;
-    return client.send(
-        () -> {
-          TreeMap<String, StoredRecord> all = new TreeMap<>(server.get().data().records());
-          Map<String, StoredRecord> ring = new LinkedHashMap<>();
-          Stream.concat(
-                  all.tailMap(own, false).keySet().stream(), all.headMap(own).keySet().stream())
-              .filter(path -> path.contains("/sessions/"))
-              .filter(path -> new String(all.get(path).value(), UTF_8).contains(OPEN))
-              .limit(limit)
-              .forEach(path -> ring.put(path, all.get(path)));
-          rowsRead += ring.size();
-          return ring;
-        });
+    return client.send(() -> {
+      TreeMap<String, StoredRecord> all = new TreeMap<>(server.get().data().records());
+      Map<String, StoredRecord> ring = new LinkedHashMap<>();
+      Stream.concat(all.tailMap(own, false).keySet().stream(), all.headMap(own).keySet().stream())
+          .filter(path -> path.contains("/sessions/"))
+          .filter(path -> new String(all.get(path).value(), UTF_8).contains(OPEN))
+          .limit(limit)
+          .forEach(path -> ring.put(path, all.get(path)));
+      rowsRead += ring.size();
+      return ring;
+    });
   }
 
   @Override
   public CompletionStage<Boolean> close(String path, StoredRecord seen, byte[] closed) {
-    return client.send(
-        () -> {
-          Server target = server.get();
-          Data data = target.data();
-          Map<String, StoredRecord> records = new HashMap<>(data.records());
-          boolean isClosed =
-              records.replace(path, seen, new StoredRecord(seen.version() + 1, closed));
-          target.set(data.owner(), data.lastVersion() + 1, records, data.progress());
-          return isClosed;
-        });
+    return client.send(() -> {
+      Server target = server.get();
+      Data data = target.data();
+      Map<String, StoredRecord> records = new HashMap<>(data.records());
+      boolean isClosed = records.replace(path, seen, new StoredRecord(seen.version() + 1, closed));
+      target.set(data.owner(), data.lastVersion() + 1, records, data.progress());
+      return isClosed;
+    });
   }
 }

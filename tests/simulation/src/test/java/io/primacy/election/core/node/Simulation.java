@@ -338,12 +338,11 @@ final class Simulation {
       checker.fail("L6: " + leading.name + " is not closed after half a lease");
     }
     if (nodes.stream().anyMatch(SimulatedNode::isUp)) {
-      elections.forEach(
-          e -> {
-            if (leader(e).isEmpty() && nodes.stream().anyMatch(node -> node.mayLead(e))) {
-              checker.fail(property + ": nobody leads " + e + " after " + leading.name + " left");
-            }
-          });
+      elections.forEach(e -> {
+        if (leader(e).isEmpty() && nodes.stream().anyMatch(node -> node.mayLead(e))) {
+          checker.fail(property + ": nobody leads " + e + " after " + leading.name + " left");
+        }
+      });
     }
   }
 

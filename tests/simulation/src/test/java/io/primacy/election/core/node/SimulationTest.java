@@ -103,15 +103,14 @@ class SimulationTest {
     Optional<Long> broken =
         LongStream.range(first, first + seeds)
             .parallel()
-            .filter(
-                seed -> {
-                  Simulation simulation = new Simulation(seed, scenario, Mutations.NONE, false);
-                  boolean violated = simulation.run().isPresent();
-                  synchronized (grants) {
-                    grants.add(simulation.checker().grants);
-                  }
-                  return violated;
-                })
+            .filter(seed -> {
+              Simulation simulation = new Simulation(seed, scenario, Mutations.NONE, false);
+              boolean violated = simulation.run().isPresent();
+              synchronized (grants) {
+                grants.add(simulation.checker().grants);
+              }
+              return violated;
+            })
             .boxed()
             .findFirst();
     double minutes = (System.nanoTime() - begun) / 6e10;

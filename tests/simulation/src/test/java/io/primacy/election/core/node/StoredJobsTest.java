@@ -91,11 +91,10 @@ class StoredJobsTest extends ManualNodeFixture {
     JobHistory jobs = jobs("report");
     JobRun begun = run("n1", 6, Result.RUNNING);
     // Its write is refused by a change of another job, and it has lost the leadership meanwhile.
-    store.beforeWrites.add(
-        () -> {
-          store.put(JOBS, "primacy/1\n" + LINE.replace("report", "other") + "\n");
-          ((HeldLeadership) leadership).end();
-        });
+    store.beforeWrites.add(() -> {
+      store.put(JOBS, "primacy/1\n" + LINE.replace("report", "other") + "\n");
+      ((HeldLeadership) leadership).end();
+    });
     CompletionStage<JobRun> late = jobs.replace(leadership, "report", Optional.empty(), begun);
     pass(50);
     assertEquals("The leadership of 'ledger' ended before the store was changed.", failure(late));

@@ -82,12 +82,11 @@ class SessionRulesTest {
     ignored.put("the time of the next renewal", s -> with(s, d -> d.renewDue = LONG_AGO));
     ignored.put("that the record was read again", s -> with(s, d -> d.readDue = LONG_AGO));
     SessionRules rules = rules(Safety.CHECKS, false);
-    ignored.forEach(
-        (what, change) ->
-            assertThrows(
-                AssertionError.class,
-                () -> STATES.forEach(state -> checker(state, rules.next(change.apply(state)))),
-                what));
+    ignored.forEach((what, change) ->
+        assertThrows(
+            AssertionError.class,
+            () -> STATES.forEach(state -> checker(state, rules.next(change.apply(state)))),
+            what));
     SessionRules hasty = rules(new Mutations.ShortensAtOnce(), false);
     assertThrows(
         AssertionError.class,
@@ -195,11 +194,10 @@ class SessionRulesTest {
             content
                 .filter(found -> found.run().equals(MINE) && found.open())
                 .filter(found -> sent.contains(found.sequence()))
-                .filter(
-                    found ->
-                        state.open().isPresent()
-                            ? found.incarnation() == sessionBefore
-                            : found.incarnation() > state.lostIncarnation())
+                .filter(found ->
+                    state.open().isPresent()
+                        ? found.incarnation() == sessionBefore
+                        : found.incarnation() > state.lostIncarnation())
                 .isPresent();
         assertEquals(proves, finding instanceof Finding.Confirmed, () -> finding + " " + state);
         boolean gone = state.open().isPresent() && !proves;

@@ -154,15 +154,13 @@ class OwnershipTest {
   void aListenerLearnsOfALossDuringItsCallAlthoughAnotherListenerThrows() {
     OwnedShards shards = new OwnedShards("flows", Runnable::run);
     List<Set<String>> seen = new ArrayList<>();
-    shards.observe(
-        owned -> {
-          throw new IllegalStateException("thrown by a test");
-        });
-    shards.observe(
-        owned -> {
-          seen.add(owned);
-          owned.forEach(shards::remove);
-        });
+    shards.observe(owned -> {
+      throw new IllegalStateException("thrown by a test");
+    });
+    shards.observe(owned -> {
+      seen.add(owned);
+      owned.forEach(shards::remove);
+    });
 
     shards.add(new HeldShard("alice", ownership, locks, null));
 

@@ -178,16 +178,15 @@ class RecordReaderTest {
 
   private static void write(EventLoop real, RecordReader raced, int times, CountDownLatch written) {
     long before = raced.deferHints();
-    real.execute(
-        () -> {
-          raced.restoreHints(before); // The write had no effect.
-          raced.resumeHints();
-          if (times > 1) {
-            real.execute(() -> write(real, raced, times - 1, written));
-          } else {
-            written.countDown();
-          }
-        });
+    real.execute(() -> {
+      raced.restoreHints(before); // The write had no effect.
+      raced.resumeHints();
+      if (times > 1) {
+        real.execute(() -> write(real, raced, times - 1, written));
+      } else {
+        written.countDown();
+      }
+    });
   }
 
   /* A hint is a task, its read another, and what came meanwhile the same once more. */

@@ -90,13 +90,12 @@ public final class FaultyStore {
 
   /** Connects the node on a machine to this store. */
   public ElectionProvider provider(FaultyMachine machine, Link link) {
-    return new TestProvider(
-        context -> {
-          FaultyConnection connection =
-              new FaultyConnection(this, scheduler, machine, context.callTimeout().toNanos(), link);
-          connections.add(connection);
-          return connection;
-        });
+    return new TestProvider(context -> {
+      FaultyConnection connection =
+          new FaultyConnection(this, scheduler, machine, context.callTimeout().toNanos(), link);
+      connections.add(connection);
+      return connection;
+    });
   }
 
   public void onCommit(CommitListener newListener) {

@@ -57,16 +57,15 @@ public final class ElectionLibraries {
         .flatMap(List::stream)
         .filter(library -> library.backend() == backend && library.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "No library on "
-                        + backend.provider()
-                        + " is named "
-                        + name
-                        + ". Known libraries: "
-                        + on(backend).stream()
-                            .map(ElectionLibrary::name)
-                            .collect(Collectors.joining(", "))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "No library on "
+                    + backend.provider()
+                    + " is named "
+                    + name
+                    + ". Known libraries: "
+                    + on(backend).stream()
+                        .map(ElectionLibrary::name)
+                        .collect(Collectors.joining(", "))));
   }
 }

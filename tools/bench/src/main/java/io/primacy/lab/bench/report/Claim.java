@@ -75,13 +75,11 @@ record Claim(String title, String measurement, String quantity, String peer) {
   Optional<List<String>> row(List<Section> sections) {
     return sections.stream()
         .filter(section -> section.result().name().equals(measurement))
-        .flatMap(
-            section ->
-                section.comparisons().stream()
-                    .filter(comparison -> comparison.quantity().equals(quantity))
-                    .flatMap(
-                        comparison ->
-                            row(comparison.beginningWith(peer), section.result()).stream()))
+        .flatMap(section ->
+            section.comparisons().stream()
+                .filter(comparison -> comparison.quantity().equals(quantity))
+                .flatMap(
+                    comparison -> row(comparison.beginningWith(peer), section.result()).stream()))
         .findFirst();
   }
 
@@ -90,20 +88,19 @@ record Claim(String title, String measurement, String quantity, String peer) {
     return comparison.rows().stream()
         .filter(row -> row.role() == Role.RIVAL && comparison.verdict(row, result).isPresent())
         .min(Comparator.comparingDouble(row -> figure(comparison, row, result).summary().median()))
-        .map(
-            best ->
-                List.of(
-                    title,
-                    ours.lease().text(ours.peer(), result),
-                    value(figure(comparison, ours, result)),
-                    value(figure(comparison, best, result)),
-                    best.name(),
-                    switch (comparison.verdict(best, result).orElseThrow()) {
-                      case BETTER -> best.name();
-                      case WORSE -> "Primacy";
-                      case TIE -> "tie";
-                      case TOO_FEW_VALUES -> "too few values";
-                    }));
+        .map(best ->
+            List.of(
+                title,
+                ours.lease().text(ours.peer(), result),
+                value(figure(comparison, ours, result)),
+                value(figure(comparison, best, result)),
+                best.name(),
+                switch (comparison.verdict(best, result).orElseThrow()) {
+                  case BETTER -> best.name();
+                  case WORSE -> "Primacy";
+                  case TIE -> "tie";
+                  case TOO_FEW_VALUES -> "too few values";
+                }));
   }
 
   private static Figure figure(Comparison comparison, Row row, Result result) {

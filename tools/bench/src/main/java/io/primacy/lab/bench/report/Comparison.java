@@ -37,11 +37,8 @@ public record Comparison(String title, String quantity, long eventsPerUnit, List
   public Comparison withoutVerdictFor(String peer) {
     List<Row> all =
         rows.stream()
-            .map(
-                row ->
-                    row.peer.equals(peer)
-                        ? new Row(peer, row.name, row.lease, Role.UNCOMPARED)
-                        : row)
+            .map(row ->
+                row.peer.equals(peer) ? new Row(peer, row.name, row.lease, Role.UNCOMPARED) : row)
             .toList();
     return new Comparison(title, quantity, eventsPerUnit, all);
   }

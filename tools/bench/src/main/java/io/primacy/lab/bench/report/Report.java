@@ -50,9 +50,8 @@ public final class Report {
       dates.computeIfAbsent(machine(setting), machine -> new TreeSet<>()).add(setting.date());
     }
     page.append("\n## Machine and versions\n\n");
-    dates.forEach(
-        (machine, days) ->
-            page.append("* ").append(String.join(", ", days)).append(": ").append(machine + "\n"));
+    dates.forEach((machine, days) ->
+        page.append("* ").append(String.join(", ", days)).append(": ").append(machine + "\n"));
     return page.append("\n").toString();
   }
 
@@ -138,12 +137,11 @@ public final class Report {
                 title, key -> new Table("using", "lease#", "median#", "range#", "result"))
             .row(line.name(), line.lease(), figure.median(), range(figure), line.verdict());
       }
-      tables.forEach(
-          (heading, table) ->
-              text.append(heading)
-                  .append(System.lineSeparator())
-                  .append(table.render(ansi, 2))
-                  .append(System.lineSeparator()));
+      tables.forEach((heading, table) ->
+          text.append(heading)
+              .append(System.lineSeparator())
+              .append(table.render(ansi, 2))
+              .append(System.lineSeparator()));
     }
     return text.toString();
   }

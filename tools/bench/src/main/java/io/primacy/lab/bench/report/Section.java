@@ -55,14 +55,13 @@ public record Section(String title, String method, List<Comparison> comparisons,
     String first = comparison.first().name();
     return comparison
         .verdict(row, result)
-        .map(
-            verdict ->
-                switch (verdict) {
-                  case BETTER -> "better than " + first;
-                  case WORSE -> "worse than " + first;
-                  case TIE -> "tie";
-                  case TOO_FEW_VALUES -> "too few values";
-                })
+        .map(verdict ->
+            switch (verdict) {
+              case BETTER -> "better than " + first;
+              case WORSE -> "worse than " + first;
+              case TIE -> "tie";
+              case TOO_FEW_VALUES -> "too few values";
+            })
         .orElse("");
   }
 }

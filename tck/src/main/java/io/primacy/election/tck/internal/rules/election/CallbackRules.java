@@ -100,12 +100,11 @@ public class CallbackRules {
     TestNode a = cluster.startNode("a");
     AtomicBoolean thrown = new AtomicBoolean();
     a.contender()
-        .onGranted(
-            leadership -> {
-              if (thrown.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
-                throw new IllegalStateException("thrown once by the rule");
-              }
-            });
+        .onGranted(leadership -> {
+          if (thrown.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
+            throw new IllegalStateException("thrown once by the rule");
+          }
+        });
 
     a.campaign();
 
@@ -118,10 +117,9 @@ public class CallbackRules {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     a.contender()
-        .onRevoked(
-            leadership -> {
-              throw new IllegalStateException("thrown by the rule");
-            });
+        .onRevoked(leadership -> {
+          throw new IllegalStateException("thrown by the rule");
+        });
     a.campaign();
     cluster.awaitLeader(a);
     b.campaign();

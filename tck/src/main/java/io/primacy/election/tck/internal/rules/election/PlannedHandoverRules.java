@@ -115,12 +115,11 @@ public class PlannedHandoverRules {
     AtomicBoolean heldAtStart = new AtomicBoolean();
     AtomicBoolean heldAtEnd = new AtomicBoolean();
     a.contender()
-        .onRevoked(
-            leadership -> {
-              heldAtStart.set(leadership.isHeld());
-              cluster.sleep(cluster.lease().dividedBy(2));
-              heldAtEnd.set(leadership.isHeld());
-            });
+        .onRevoked(leadership -> {
+          heldAtStart.set(leadership.isHeld());
+          cluster.sleep(cluster.lease().dividedBy(2));
+          heldAtEnd.set(leadership.isHeld());
+        });
     a.campaign();
     cluster.awaitLeader(a);
     b.campaign();

@@ -31,11 +31,10 @@ public class ProcessRules {
     AtomicBoolean blocked = new AtomicBoolean(true);
     AtomicBoolean inside = new AtomicBoolean();
     a.contender()
-        .onGranted(
-            leadership -> {
-              inside.set(true);
-              cluster.await("the rule ends the blocked callback", () -> !blocked.get());
-            });
+        .onGranted(leadership -> {
+          inside.set(true);
+          cluster.await("the rule ends the blocked callback", () -> !blocked.get());
+        });
     a.campaign();
     cluster.await("the callback runs", inside::get);
 

@@ -69,20 +69,15 @@ public class HintRules {
     watches.keySet().forEach(key -> writes.put(key, a.sendWrite(key, 0, "with others")));
     writes.forEach((key, write) -> cluster.awaitResult("a write to " + key, write));
 
-    watches.forEach(
-        (key, watch) -> {
-          // Repeating the write yields its version, whether or not the first attempt took effect.
-          long version = a.commitWhenPossible(key, 0, "with others");
-          watch.await(
-              cluster,
-              requireNonNull(hintsBefore.get(key)),
-              version,
-              "a change of "
-                  + key
-                  + " together with "
-                  + (CONCURRENT_CHANGES - 1)
-                  + " other records");
-        });
+    watches.forEach((key, watch) -> {
+      // Repeating the write yields its version, whether or not the first attempt took effect.
+      long version = a.commitWhenPossible(key, 0, "with others");
+      watch.await(
+          cluster,
+          requireNonNull(hintsBefore.get(key)),
+          version,
+          "a change of " + key + " together with " + (CONCURRENT_CHANGES - 1) + " other records");
+    });
   }
 
   /*

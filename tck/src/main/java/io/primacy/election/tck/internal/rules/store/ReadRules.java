@@ -99,12 +99,11 @@ public class ReadRules {
     client
         .backend()
         .read(KEY)
-        .whenComplete(
-            (found, failure) -> {
-              if (!isDone.get()) {
-                cluster.execute(() -> keepReading(cluster, client, isDone));
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (!isDone.get()) {
+            cluster.execute(() -> keepReading(cluster, client, isDone));
+          }
+        });
   }
 
   /*

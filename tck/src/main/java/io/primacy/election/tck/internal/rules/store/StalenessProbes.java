@@ -77,15 +77,14 @@ final class StalenessProbes {
     calls.add(
         client
             .sendWrite(key, 0, Client.PROBE_VALUE)
-            .thenAccept(
-                outcome -> {
-                  if (outcome instanceof WriteOutcome.Conflict conflict) {
-                    check("A conflict of " + key, conflict.current(), version);
-                  } else if (outcome instanceof WriteOutcome.Committed) {
-                    violations.add(
-                        "A write created %s, which exists with version %d".formatted(key, version));
-                  }
-                })
+            .thenAccept(outcome -> {
+              if (outcome instanceof WriteOutcome.Conflict conflict) {
+                check("A conflict of " + key, conflict.current(), version);
+              } else if (outcome instanceof WriteOutcome.Committed) {
+                violations.add(
+                    "A write created %s, which exists with version %d".formatted(key, version));
+              }
+            })
             .toCompletableFuture());
   }
 

@@ -38,17 +38,14 @@ final class WatchedRecords {
    * ended.
    */
   void requireHints(Client writer, String situation) {
-    watches.forEach(
-        (key, recordWatches) -> {
-          List<Integer> hintsBefore = recordWatches.stream().map(Client.Watch::count).toList();
-          long expected = versions.getOrDefault(key, 0L);
-          long version = writer.commitWhenPossible(key, expected, "after " + expected);
-          versions.put(key, version);
-          for (int i = 0; i < recordWatches.size(); i++) {
-            recordWatches
-                .get(i)
-                .await(cluster, hintsBefore.get(i), version, "a change " + situation);
-          }
-        });
+    watches.forEach((key, recordWatches) -> {
+      List<Integer> hintsBefore = recordWatches.stream().map(Client.Watch::count).toList();
+      long expected = versions.getOrDefault(key, 0L);
+      long version = writer.commitWhenPossible(key, expected, "after " + expected);
+      versions.put(key, version);
+      for (int i = 0; i < recordWatches.size(); i++) {
+        recordWatches.get(i).await(cluster, hintsBefore.get(i), version, "a change " + situation);
+      }
+    });
   }
 }
