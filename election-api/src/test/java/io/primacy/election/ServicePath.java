@@ -31,7 +31,7 @@ final class ServicePath {
     write(place + "/" + SERVICE, String.join("\n", lines));
     try {
       URL url = root.resolve(place).toUri().toURL();
-      if (!places.contains(url)) {
+      if (places.stream().map(URL::toString).noneMatch(url.toString()::equals)) {
         places.add(url);
       }
     } catch (IOException e) {

@@ -85,7 +85,7 @@ class BlockingBackendTest {
           versions.put(write.path(), last);
         }
       }
-      return versions;
+      return Map.copyOf(versions);
     }
 
     @Override

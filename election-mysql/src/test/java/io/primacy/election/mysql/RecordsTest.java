@@ -82,6 +82,7 @@ final class RecordsTest {
 
   /* Two nodes create the same records, among others, in a different order. */
   @Test
+  @SuppressWarnings("ReferenceEquality") // The backends are told apart by identity.
   void versionsOfRecordsThatAreCreatedTogetherAreThoseInTheTable() throws Exception {
     try (ElectionBackend first = Nodes.open("n1", Nodes.url(server));
         ElectionBackend second = Nodes.open("n2", Nodes.url(server))) {

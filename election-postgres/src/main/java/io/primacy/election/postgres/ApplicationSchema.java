@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,11 +62,11 @@ final class ApplicationSchema {
     for (String name : elements(searchPath)) {
       if (!name.equals(USER_PLACEHOLDER)) {
         possible.add(name);
-        return possible;
+        return Collections.unmodifiableSet(possible);
       }
       possible.add(user);
       if (user.equals(current)) {
-        return possible;
+        return Collections.unmodifiableSet(possible);
       }
     }
     return Set.of(); // The path is empty, or names only the role's missing schema.

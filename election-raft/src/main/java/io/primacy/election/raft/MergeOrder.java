@@ -75,7 +75,7 @@ final class MergeOrder extends Protocol {
             Comparator.comparing(
                     (Collection<Address> group) -> !startsWithBridge(group, views, participants))
                 .thenComparing(group -> hasLostMembers(group, views))
-                .thenComparing(group -> -group.size())
+                .thenComparingInt(group -> -group.size())
                 .thenComparing(group -> group.contains(initiator)))
         .flatMap(Collection::stream)
         .distinct()

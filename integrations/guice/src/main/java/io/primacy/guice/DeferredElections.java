@@ -107,6 +107,7 @@ final class DeferredElections {
   }
 
   /** Creates a proxy whose calls go to {@code early} until {@link #connect}, then to the target. */
+  @SuppressWarnings("ReferenceEquality") // A proxy is equal only to itself.
   private <T> T proxy(Class<T> type, Function<Elections, T> target, EarlyCall early) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {

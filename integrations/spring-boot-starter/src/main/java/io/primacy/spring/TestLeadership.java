@@ -124,7 +124,7 @@ public final class TestLeadership {
     }
   }
 
-  private static class Beans {
+  static class Beans {
 
     @Bean
     @Nullable Environment simulatedMachine(ObjectProvider<SimulatedStore> store) {

@@ -61,6 +61,7 @@ final class MysqlApplicationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mariadb", "mysql"})
+  @SuppressWarnings("ReferenceEquality") // The applications are told apart by identity.
   void oneInstancePaysAndTheOtherContinues(String driver) throws Exception {
     try (MysqlServer server = MysqlServer.start()) {
       JdbcTemplate database = new JdbcTemplate(server.dataSource());

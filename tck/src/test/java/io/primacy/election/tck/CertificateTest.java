@@ -312,7 +312,7 @@ class CertificateTest {
             store.stop();
             time.newLoop("election").schedule(lease(), store::start);
           }
-          return () -> frozen.remove(index);
+          return () -> frozen.remove(/* element */ index);
         }
 
         @Override

@@ -165,6 +165,7 @@ final class ConcurrencyMutants {
       return read;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Two reads may be equal.
     private void giveUp(CompletableFuture<?> read) {
       open.removeIf(each -> each == read);
       read.completeExceptionally(new BackendException("timed out"));

@@ -186,7 +186,7 @@ class ServersHarnessTest {
         cluster,
         loss -> {
           Outage outage = loss.begin();
-          assertFalse(harness.isReady(remaining.remove(0)));
+          assertFalse(harness.isReady(remaining.remove(/* index */ 0)));
           outage.end();
         });
 

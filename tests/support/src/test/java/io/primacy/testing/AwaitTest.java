@@ -33,6 +33,7 @@ class AwaitTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // The very same handler must return.
   void theHandlerOfUncaughtExceptionsIsNotReplaced() {
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     assertThat(

@@ -13,6 +13,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -120,7 +121,7 @@ public final class ElectionList {
           names.add(name);
         }
       }
-      return names;
+      return Collections.unmodifiableSet(names);
     } catch (UnreadableRecordException e) {
       return Set.of();
     }

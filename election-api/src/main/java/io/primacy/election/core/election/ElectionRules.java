@@ -354,7 +354,7 @@ public record ElectionRules(
     Optional<Directive> last =
         affectedNodes.stream()
             .flatMap(node -> record.directives().pausesOf(node).stream())
-            .max(Comparator.comparing(pause -> pause.until().orElseThrow()));
+            .max(Comparator.comparingLong(pause -> pause.until().orElseThrow()));
     return new Decision.Wait(Map.of(), until, last);
   }
 

@@ -14,6 +14,7 @@ final class SingleFlight {
   private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(Call.DONE);
 
   /** Starts the work unless it is running. The result may be that of an earlier start. */
+  @SuppressWarnings("ReferenceEquality") // Only the flight that is running may end it.
   CompletableFuture<Void> run(Supplier<CompletableFuture<?>> work) {
     CompletableFuture<Void> candidate = new CompletableFuture<>();
     CompletableFuture<Void> running = latest.updateAndGet(last -> last.isDone() ? candidate : last);

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.internal.ShardHash;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -246,10 +247,10 @@ final class Assignment {
           loadsAfterFailure,
           kept);
       if (highestLoad(loadsAfterFailure) <= limit) {
-        return kept;
+        return Collections.unmodifiableMap(kept);
       }
     }
-    return fromScratch;
+    return Collections.unmodifiableMap(fromScratch);
   }
 
   /** A standby must be in a different zone from the owner, unless all members share one zone. */

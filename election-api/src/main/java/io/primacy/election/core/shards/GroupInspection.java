@@ -11,6 +11,7 @@ import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +59,7 @@ public final class GroupInspection {
   /** Returns the sorted shard names in an encoded plan, or an empty set if it is unreadable. */
   public static Set<String> shardsIn(byte[] plan) {
     try {
-      return new TreeSet<>(Plan.decode(plan).places().keySet());
+      return Collections.unmodifiableSet(new TreeSet<>(Plan.decode(plan).places().keySet()));
     } catch (Plan.UnreadablePlanException e) {
       return Set.of();
     }

@@ -116,7 +116,7 @@ public final class JdbcLogin {
   }
 
   static SQLException mostInformative(List<SQLException> refusals) {
-    return Collections.max(refusals, Comparator.comparing(JdbcLogin::importance));
+    return Collections.max(refusals, Comparator.comparingInt(JdbcLogin::importance));
   }
 
   /*

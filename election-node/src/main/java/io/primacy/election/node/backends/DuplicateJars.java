@@ -81,7 +81,7 @@ final class DuplicateJars {
             .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
             .forEach(types::add);
       }
-      return types;
+      return List.copyOf(types);
     } catch (IOException unreadable) { // The class loader skips this jar too.
       return List.of();
     }

@@ -157,6 +157,7 @@ final class EtcdBackend implements ElectionBackend {
   }
 
   /* The watch requires a leader, because a server without one would silently report nothing. */
+  @SuppressWarnings("ReferenceEquality") // Only the current client counts.
   private void watch(Client watching) {
     if (!closed && watching == client) {
       WatchOption option =

@@ -41,6 +41,7 @@ final class Forwarding {
     return type.cast(proxy(new Class<?>[] {type}, handler));
   }
 
+  @SuppressWarnings("ReferenceEquality") // A proxy is equal only to itself.
   private static Object proxy(Class<?>[] types, InvocationHandler handler) {
     return Proxy.newProxyInstance(
         LOADER,

@@ -48,7 +48,7 @@ class FencedDataSourceTest {
 
   private static final String INSERT = "insert into line (token, word) values (1, 'a')";
 
-  private interface Way {
+  interface Way {
     void write(Connection connection) throws Exception;
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
  * SlowWrites} decides what each batch contains and when it begins. As in PostgreSQL, a slow batch
  * is never cancelled.
  */
+@SuppressWarnings("UndefinedEquals") // A call is known by its future, whose equality is identity.
 public final class BatchingConnection implements ElectionBackend {
 
   private static final int MAX_BATCH = 100;

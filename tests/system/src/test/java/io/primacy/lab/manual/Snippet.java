@@ -35,7 +35,7 @@ record Snippet(Path file, String text) {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      return all;
+      return List.copyOf(all);
     }
     boolean isPage = path.toString().endsWith(".md");
     if (!isPage && !path.toString().endsWith(".java")) {

@@ -31,7 +31,7 @@ final class QuorumParticipant extends Participant {
 
   private final BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
 
-  /** Starts the process; see {@link QuorumLibrary#join}. Commands wait until it has joined. */
+  /** Starts the process; see {@link QuorumMembers#join}. Commands wait until it has joined. */
   QuorumParticipant(
       QuorumLibrary library, List<String> voters, int self, Duration session, Path folder)
       throws IOException {

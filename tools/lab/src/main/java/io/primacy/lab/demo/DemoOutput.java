@@ -46,7 +46,7 @@ abstract class DemoOutput {
    *
    * @param source a process, {@code ledger} or {@code operator}
    */
-  private record Line(String source, String text, Style style) {}
+  record Line(String source, String text, Style style) {}
 
   final PrintWriter out;
   // Start times of nodes that are not candidates yet.

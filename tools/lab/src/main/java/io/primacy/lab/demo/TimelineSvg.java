@@ -386,6 +386,7 @@ final class TimelineSvg {
     }
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would need a library.
   private void add(String format, Object... values) {
     svg.append(String.format(Locale.ROOT, format, values)).append('\n');
   }

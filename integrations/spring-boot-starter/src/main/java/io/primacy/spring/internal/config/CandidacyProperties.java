@@ -207,7 +207,7 @@ final class CandidacyProperties {
               .filter(key -> source.getConfigurationProperty(key) != null)
               .toList();
       if (present.isEmpty() && i >= merged.size()) {
-        return keys;
+        return List.copyOf(keys);
       }
       keys.addAll(present);
     }

@@ -95,6 +95,7 @@ final class RestartableElections implements InvocationHandler {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
+  @SuppressWarnings("ReferenceEquality") // A proxy is equal only to itself.
   private static @Nullable Object forward(
       Object proxy, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
     if (method.getName().equals("equals") && arguments != null) {

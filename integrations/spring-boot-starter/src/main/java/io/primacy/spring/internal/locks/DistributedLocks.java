@@ -30,6 +30,7 @@ final class DistributedLocks {
 
   private DistributedLocks() {}
 
+  @SuppressWarnings("ReferenceEquality") // A proxy is equal only to itself.
   static Lock adapt(Lock lock) {
     if (TYPE == null) {
       return lock;

@@ -73,6 +73,7 @@ final class ListenerWatch {
    * thread is computing or reading from a socket, so it is not. A sleeping thread may be polling
    * for the call's result, but that is unlikely, so it gets more time.
    */
+  @SuppressWarnings("ReferenceEquality") // A blocker's equals() is the application's code.
   synchronized boolean isStuck(
       Source source, Thread.State state, @Nullable Object blocker, Duration elapsed) {
     // Only a parked thread has a blocker. Otherwise its state stands in, so TIMED_WAITING means a

@@ -114,6 +114,7 @@ final class ProxyLimits {
    * Returns whether a subclass can override a method. For the JVM, the same package also means the
    * same class loader.
    */
+  @SuppressWarnings("ReferenceEquality") // Class loaders are compared by identity.
   static boolean isVisible(Method method, Class<?> subclass) {
     Class<?> owner = method.getDeclaringClass();
     return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0

@@ -80,6 +80,7 @@ public final class FencedTransactions implements NodeExtension {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // It must be the very same manager.
   private void addListenerTo(String bean, PlatformTransactionManager manager) {
     if (!(manager instanceof ConfigurableTransactionManager observable)) {
       throw FencedDatabase.unsupportedManager(FEATURE, manager);

@@ -53,8 +53,9 @@ class ForcedRecoveryTest {
   void simultaneousCommandsShareARecoveryAndALaterOneGetsItsOwn() {
     startLeader();
 
-    cluster.await(
-        CompletableFuture.allOf(cluster.accept(Set.of(), true), cluster.accept(Set.of(), true)));
+    CompletableFuture<?> first = cluster.accept(Set.of(), true);
+    CompletableFuture<?> second = cluster.accept(Set.of(), true);
+    cluster.await(CompletableFuture.allOf(first, second));
     cluster.awaitLeader();
     assertThat(cluster.tokens).hasSize(2);
 

@@ -69,8 +69,7 @@ class LockSimulationTest {
    *
    * @param seed known to find it; after a change of the simulation, later seeds are searched
    */
-  private record Mutant(
-      String name, World world, long seed, Set<String> breaks, LockSafety checks) {
+  record Mutant(String name, World world, long seed, Set<String> breaks, LockSafety checks) {
     @Override
     public String toString() {
       return name;

@@ -45,7 +45,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
         return candidate;
       }
 
-      /** Waits for the threads, which would otherwise disturb the next measurement. */
+      // Waits for the threads, which would otherwise disturb the next measurement.
       @Override
       public void close() throws Exception {
         try {
