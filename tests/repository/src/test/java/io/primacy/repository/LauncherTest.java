@@ -286,6 +286,21 @@ class LauncherTest {
     assertEquals("", run("bash", inTree, "demo"));
   }
 
+  @Test
+  @Tag("slow")
+  void theLastBuildIsKeptIfTheToolsAreTooOldForANewOne() throws Exception {
+    String inTree = launcherOfASourceTree();
+    assertThat(run("bash", inTree, "status")).contains("first use");
+    Path built = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
+    Files.setLastModifiedTime(
+        tree().resolve("pom.xml"), FileTime.from(Instant.now().plusSeconds(60)));
+    Files.writeString(tree().resolve("mvnw"), "#!/bin/sh\necho 'mvnw: too old' >&2\nexit 1\n");
+
+    assertThat(run("bash", "-c", "! bash " + inTree + " status")).contains("mvnw: too old");
+
+    assertThat(built).exists();
+  }
+
   private Path tree() {
     return directory.resolve("tree");
   }
