@@ -28,8 +28,14 @@ public final class Pools {
   /** Aborts the driver's connection. The pool replaces it once the caller closes the given one. */
   public static void abort(Connection connection) throws SQLException {
     Connection pooled = withoutProxies(connection);
-    if (!evictFromAgroal(pooled) && !connection.isClosed() && !abortBehindC3p0(pooled)) {
-      connection.abort(Runnable::run);
+    try {
+      if (!evictFromAgroal(pooled) && !connection.isClosed() && !abortBehindC3p0(pooled)) {
+        connection.abort(Runnable::run);
+      }
+    } catch (SQLException | RuntimeException e) {
+      if (!OldPgjdbc.abortAfter(e, pooled)) {
+        throw e;
+      }
     }
   }
 
@@ -98,7 +104,8 @@ public final class Pools {
               new Object[] {(Executor) Runnable::run});
       return true;
     } catch (ReflectiveOperationException e) {
-      return false; // The application does not have c3p0.
+      // Either the application does not have c3p0, or the driver has failed.
+      return OldPgjdbc.abortAfter(e, connection);
     }
   }
 
