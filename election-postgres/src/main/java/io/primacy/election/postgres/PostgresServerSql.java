@@ -81,12 +81,13 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
             PGProperty.APPLICATION_NAME, name,
             PGProperty.CONNECT_TIMEOUT, seconds,
             PGProperty.SOCKET_TIMEOUT, seconds,
-            PGProperty.QUERY_TIMEOUT, "0", // A timeout would cancel waiting commits.
             PGProperty.TCP_KEEP_ALIVE, "true",
             PGProperty.HOST_RECHECK_SECONDS, "0", // Any standby can become the primary.
             PGProperty.ASSUME_MIN_SERVER_VERSION, "13", // Saves statements when connecting.
             PGProperty.PREFER_QUERY_MODE, "simple") // One message for each statement.
         .forEach((option, value) -> login.with(option.getName(), value));
+    // A timeout would cancel waiting commits. Older drivers have no constant for this option.
+    login.with("queryTimeout", "0");
     return Login.servers(login);
   }
 
