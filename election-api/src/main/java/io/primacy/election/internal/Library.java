@@ -26,7 +26,7 @@ public final class Library {
    * @param title the library's name, for messages
    * @param artifact the Maven coordinates, as {@code group:name}
    * @param supportedVersions the versions that are known to work
-   * @param clientClass a class whose loader sees the library
+   * @param clientClass a class whose loader sees the library, or one of the library itself
    */
   public Library(String title, String artifact, String supportedVersions, Class<?> clientClass) {
     this.title = title;
@@ -70,9 +70,17 @@ public final class Library {
       if (file != null) {
         pom.load(file);
       }
-      return Optional.ofNullable(pom.getProperty("version"));
+      return Optional.ofNullable(pom.getProperty("version")).or(this::versionInManifest);
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  /* A jar that Gradle has built has no pom.properties. */
+  private Optional<String> versionInManifest() {
+    boolean isLibrarysClass = artifact.startsWith(clientClass.getPackageName() + ":");
+    return isLibrarysClass
+        ? Optional.ofNullable(clientClass.getPackage().getImplementationVersion())
+        : Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package io.primacy.election.postgres;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.internal.DriverLog;
+import io.primacy.election.internal.Library;
 import io.primacy.election.jdbc.LoginSettings;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendContext;
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
+import org.postgresql.PGProperty;
 
 /**
  * Holds elections in a PostgreSQL database, for example the one that the service already uses.
@@ -166,6 +168,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   @Override
   public ElectionBackend open(BackendContext context) {
+    // Older drivers cannot send bytes in the simple query mode, which might show only in a
+    // recovery. The release that fixed this also added this option.
+    new Library("pgJDBC", "org.postgresql:postgresql", "42.7.4 or later", Driver.class)
+        .require(() -> PGProperty.CHANNEL_BINDING);
     Settings settings = context.settings();
     return new PostgresBackend(
         context,
