@@ -1,6 +1,5 @@
 package io.primacy.fence.jdbc.internal;
 
-import io.primacy.fence.jdbc.JdbcFence;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OldPgjdbc {
 
-  private static final Logger LOG = System.getLogger(JdbcFence.class.getName());
+  private static final Logger LOG = System.getLogger("io.primacy.fence.jdbc.JdbcFence");
 
   private OldPgjdbc() {}
 
