@@ -14,12 +14,13 @@ import org.junit.jupiter.api.Test;
 final class ExamplePomTest {
 
   private static final File EXAMPLE = new File("../../examples/spring-boot/pom.xml");
+  private static final File ROOT = new File("../../pom.xml");
   private static final File TESTED = new File("pom.xml");
 
   @Test
   void hasTheSameVersions() throws Exception {
     assertThat(values(EXAMPLE, "parent/version"))
-        .isEqualTo(values(TESTED, "properties/spring-boot.version"));
+        .isEqualTo(values(ROOT, "properties/spring-boot.version"));
     assertThat(values(EXAMPLE, "properties/primacy.version"))
         .isEqualTo(values(TESTED, "parent/version"));
   }

@@ -1,6 +1,6 @@
 package io.primacy.ledger;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import java.io.IOException;
