@@ -10,11 +10,10 @@ import io.primacy.election.Leadership;
  * returned, and another instance leads after the listeners of {@link Revoked} have returned, if the
  * reason is {@linkplain EndReason#isOrderly orderly}.
  *
- * <p>While the listeners run, calls from the application's other threads wait. After {@code
- * Granted} the waiting calls run, and after {@code Revoked} they are treated as on a standby. So a
- * listener should call such methods itself, with {@code @Async} on them for parallel work. If a
- * listener blocks on one future, lock or thread for two seconds, it may be waiting for those calls,
- * so they are allowed to run, and a warning is logged.
+ * <p>While the listeners of {@code Granted} run, calls from the application's other threads wait,
+ * for at most half the start limit, and then throw. While the listeners of {@code Revoked} run,
+ * such calls throw at once. So a listener should call {@link LeaderOnly} methods itself, with
+ * {@code @Async} on them for parallel work.
  *
  * <p>A listener receives the events of all elections. {@link Leadership#election} tells them apart.
  */

@@ -146,7 +146,7 @@ final class AnnotationFormsTest {
         Log second = standby.bean(Log.class);
         await("the same method in another bean").until(() -> second.ticksOfAll.get() > 5);
         standby.bean(Ledger.class).close();
-        standby.bean(Ledger.class).start("March");
+        assertThrows(NotLeadingException.class, () -> standby.bean(Ledger.class).start("March"));
         standby.context().publishEvent(new Booking());
         assertThat(second.ticksOfLeader).hasValue(0);
         assertThat(second.lines).containsExactly("prepared", "started");

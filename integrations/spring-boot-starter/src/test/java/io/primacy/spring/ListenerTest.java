@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.primacy.election.Elections;
+import io.primacy.election.NotLeadingException;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -168,37 +169,84 @@ final class ListenerTest {
         assertThat(running(second)).containsExactlyInAnyOrder("everywhere", "reports");
       }
     }
-    assertThat(output).doesNotContain("can lose messages", "did not stop");
+    assertThat(output).doesNotContain("can miss messages", "did not stop");
   }
 
   @Import(Application.class)
   @KafkaListener(id = "mixed", topics = "payouts")
-  static class Risky {
+  static class Mixed {
     @KafkaHandler
     @LeaderOnly
     void guarded(String payout) {}
 
     @KafkaHandler
     void unguarded(Integer payout) {}
+  }
 
+  @Import(Application.class)
+  static class Eager {
     @KafkaListener(id = "eager", topics = "payouts", properties = "enable.auto.commit=true")
     @LeaderOnly
-    void eager(String payout) {}
+    void pay(String payout) {}
+  }
 
+  @Import(Application.class)
+  static class Later {
     @KafkaListener(id = "later", topics = "payouts")
     @LeaderOnly
-    CompletableFuture<Void> later(String payout) {
+    CompletableFuture<Void> pay(String payout) {
       return new CompletableFuture<>();
     }
   }
 
   @Test
-  void setupsThatCanLoseMessagesAreReported(CapturedOutput output) {
-    Instance.start(store, "n1", Risky.class, "primacy.candidate=false").close();
-    assertThat(output)
-        .contains("Risky share one container")
-        .containsPattern("Risky.eager.*Set enable.auto.commit")
-        .containsPattern("Risky.later.*it is asynchronous");
+  void setupsThatLoseRefusedMessagesPreventTheStart() {
+    assertThat(refusalOf(Mixed.class)).contains("Mixed share one container");
+    assertThat(refusalOf(Eager.class)).containsPattern("Eager.pay.*Set enable.auto.commit");
+    assertThat(refusalOf(Later.class)).containsPattern("Later.pay.*it is asynchronous");
+  }
+
+  private String refusalOf(Class<?> application) {
+    return Instance.refusal(() -> Instance.start(store, "n1", application).close());
+  }
+
+  @Import({Application.class, Ledger.class})
+  static class Plain {
+    final CompletableFuture<Boolean> caught = new CompletableFuture<>();
+    final CompletableFuture<Boolean> booked = new CompletableFuture<>();
+    @Autowired private Ledger ledger;
+
+    @KafkaListener(id = "plain", topics = "payouts")
+    void pay(String payout) {
+      booked.complete(ledger.book());
+    }
+
+    @KafkaListener(id = "everywhere", topics = "payouts")
+    void cache(String payout) {
+      try {
+        ledger.book();
+      } catch (NotLeadingException e) {
+        caught.complete(true);
+      }
+    }
+  }
+
+  @Test
+  void aPlainListenerThatFailsOnAStandbyStopsUntilItsInstanceLeads(CapturedOutput output)
+      throws Exception {
+    try (Instance leader =
+            Instance.start(store, "n1", Managed.class, "primacy.elections=payments,reports")
+                .onceLeading();
+        Instance standby = Instance.start(store, "n2", Plain.class)) {
+      standby.bean(Plain.class).caught.get();
+      await("the error").until(() -> output.getAll().contains("Put @LeaderOnly on the listener"));
+      assertThat(running(standby)).containsExactly("everywhere");
+
+      leader.stop();
+
+      await("the booking").until(standby.bean(Plain.class).booked::isDone);
+    }
+    assertThat(output).containsOnlyOnce("Stopped the listener").doesNotContain("exhausted");
   }
 
   @Import(Application.class)

@@ -3,8 +3,10 @@ package io.primacy.spring;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -12,6 +14,7 @@ import io.primacy.spring.base.BaseJobs;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -339,7 +342,9 @@ final class ProxyLimitsTest {
   void aCycleWithLazyIsGuarded() {
     startStandby(InLazyCycle.class, LazyPartner.class);
     AtomicInteger runs = new AtomicInteger();
-    context.getBean(LazyPartner.class).job.run(runs::incrementAndGet);
+    assertThrows(
+        NotLeadingException.class,
+        () -> context.getBean(LazyPartner.class).job.run(runs::incrementAndGet));
     assertEquals(0, runs.get());
   }
 
@@ -559,32 +564,33 @@ final class ProxyLimitsTest {
         Guarded.class);
     AtomicInteger runs = new AtomicInteger();
     Runnable work = runs::incrementAndGet;
+    List<Runnable> calls = new ArrayList<>();
+    calls.add(() -> BaseJobs.Protected.call(context.getBean(InheritsProtected.class), work));
+    calls.add(() -> context.getBean(Subclass.class).inherited(work));
+    calls.add(() -> context.getBean(Subclass.class).bridged(work));
+    calls.add(() -> context.getBean(Subclass.class).overridden(work));
+    for (Annotated bean : context.getBeansOfType(Annotated.class).values()) {
+      calls.add(() -> bean.declared(work));
+      calls.add(() -> bean.byDefault(work));
+    }
+    calls.add(() -> context.getBean("generic", Consumer.class).accept(work));
+    if (proxyTargetClass) { // Spring cannot put a class proxy in front of a JDK proxy.
+      calls.add(() -> context.getBean("scoped", Consumer.class).accept(work));
+    }
     Runnable callAll =
         () -> {
-          BaseJobs.Protected.call(context.getBean(InheritsProtected.class), work);
-          context.getBean(Subclass.class).inherited(work);
-          context.getBean(Subclass.class).bridged(work);
-          context.getBean(Subclass.class).overridden(work);
-          for (Annotated bean : context.getBeansOfType(Annotated.class).values()) {
-            bean.declared(work);
-            bean.byDefault(work);
-          }
-          context.getBean("generic", Consumer.class).accept(work);
-          if (proxyTargetClass) { // Spring cannot put a class proxy in front of a JDK proxy.
-            context.getBean("scoped", Consumer.class).accept(work);
-          }
+          calls.forEach(Runnable::run);
           context.publishEvent(work);
         };
 
-    callAll.run();
+    calls.forEach(call -> assertThrows(NotLeadingException.class, call::run));
+    context.publishEvent(work);
     assertEquals(0, runs.get());
 
     store.releaseRequests();
     await("methods run")
-        .until(() -> {
-          context.getBean(Subclass.class).inherited(work);
-          return runs.getAndSet(0) > 0;
-        });
+        .ignoreExceptions()
+        .untilAsserted(() -> context.getBean(Subclass.class).inherited(() -> {}));
     callAll.run();
     assertEquals(proxyTargetClass ? 12 : 11, runs.get());
   }

@@ -63,9 +63,7 @@ public final class ScriptedApplication implements AutoCloseable {
     }
 
     @LeaderOnly
-    int nextNumber() {
-      return 1;
-    }
+    void poll() {}
 
     @LeaderOnly("reports")
     void reports(Executable step) {

@@ -76,10 +76,7 @@ public final class KnownWork {
 
   private static boolean listensForLeadership(Class<?> type) {
     try {
-      // Leadership events are not ApplicationEvents, so an ApplicationListener receives them as a
-      // payload.
-      ResolvableType event = ResolvableType.forClass(ApplicationListener.class, type).getGeneric();
-      return isLeadershipEvent(event.getGeneric().toClass())
+      return isLeadershipListener(type)
           || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listensForLeadership)
               .isEmpty();
     } catch (IllegalStateException | LinkageError | TypeNotPresentException e) {
@@ -88,7 +85,14 @@ public final class KnownWork {
     }
   }
 
-  private static boolean listensForLeadership(Method method) {
+  /** Returns whether the type is an {@link ApplicationListener} for leadership events. */
+  static boolean isLeadershipListener(Class<?> type) {
+    // Leadership events are not ApplicationEvents, so they arrive as a payload.
+    ResolvableType event = ResolvableType.forClass(ApplicationListener.class, type).getGeneric();
+    return isLeadershipEvent(event.getGeneric().toClass());
+  }
+
+  static boolean listensForLeadership(Method method) {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     return listener != null

@@ -1,5 +1,6 @@
 /**
- * Finds the {@code @LeaderOnly} methods of an application, and warns of doubtful uses.
+ * Finds the {@code @LeaderOnly} methods of an application, and the uses that would run on a
+ * standby.
  *
  * <p>Start at {@code LeaderOnlyScanner}. May use {@code testing}.
  */

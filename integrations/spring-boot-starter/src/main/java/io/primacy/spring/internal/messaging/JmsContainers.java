@@ -7,6 +7,8 @@ import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.internal.messaging.ListenerEndpoints.Guarded;
 import io.primacy.spring.internal.methods.LeaderCalls;
 import io.primacy.spring.internal.methods.ListenerContainer;
+import io.primacy.spring.internal.methods.Refusals;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,8 +24,10 @@ import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.MethodJmsListenerEndpoint;
 import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.listener.AbstractJmsListeningContainer;
+import org.springframework.jms.listener.AbstractMessageListenerContainer;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.MessageListenerContainer;
+import org.springframework.jms.listener.SessionAwareMessageListener;
 
 /**
  * Hands the container of each {@code @JmsListener} with {@link LeaderOnly} to its election, which
@@ -44,7 +48,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
   @Override
   public void configureJmsListeners(JmsListenerEndpointRegistrar endpointRegistrar) {
     registrar = endpointRegistrar;
-    if (endpoints.hasLeaderOnlyListeners()) {
+    if (endpoints.hasLeaderOnlyMethods()) {
       Class<JmsListenerEndpointRegistry> type = JmsListenerEndpointRegistry.class;
       String name = JmsListenerConfigUtils.JMS_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
       JmsListenerEndpointRegistry registry =
@@ -57,7 +61,8 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
               (endpoint, factory) ->
                   endpoint instanceof MethodJmsListenerEndpoint methodEndpoint
                       && register(
-                          registry, methodEndpoint, (JmsListenerContainerFactory<?>) factory)));
+                          registry, methodEndpoint, (JmsListenerContainerFactory<?>) factory),
+              JmsContainers::stopIfRefused));
     }
   }
 
@@ -79,8 +84,15 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     if (container instanceof AbstractJmsListeningContainer listening) {
       listening.setAutoStartup(false);
     }
+    if (container instanceof AbstractMessageListenerContainer known
+        && acknowledgesAutomatically(known)) {
+      throw guarded.losesMessages(
+          "its session acknowledges a message whether or not it was processed. Set"
+              + " spring.jms.listener.session.transacted=true, or call setSessionTransacted(true)"
+              + " on your container factory.");
+    }
     if (container instanceof DefaultMessageListenerContainer defaultContainer) {
-      prepare(defaultContainer, guarded);
+      warnOfMissedMessages(defaultContainer, guarded);
     } else {
       guarded.warn(
           "its container may keep its consumers while it is stopped. Use a"
@@ -91,15 +103,34 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     return true;
   }
 
-  private static void prepare(DefaultMessageListenerContainer container, Guarded guarded) {
-    if (acknowledgesBeforeProcessing(container)) {
-      // Without this setting, Spring would discard a message that arrives during a handover.
-      container.setAcceptMessagesWhileStopping(true);
-      guarded.warn(
-          "its session acknowledges a message before the method runs. Set"
-              + " spring.jms.listener.session.transacted=true, or call setSessionTransacted(true)"
-              + " on your container factory.");
+  /** Makes a container without {@link LeaderOnly} stop if its listener's call is refused. */
+  @SuppressWarnings("unchecked") // The container passes any message to its listener.
+  private static void stopIfRefused(Object created) {
+    if (created instanceof AbstractMessageListenerContainer container
+        && container.getMessageListener() instanceof SessionAwareMessageListener<?> listener
+        && !receivesOwnCopies(container)) {
+      container.setMessageListener(
+          (SessionAwareMessageListener<Message>)
+              (message, session) -> {
+                try {
+                  ((SessionAwareMessageListener<Message>) listener).onMessage(message, session);
+                } catch (RuntimeException e) {
+                  Refusals.listenerFailed(new Container(container), e);
+                  throw e;
+                }
+              });
     }
+  }
+
+  /* The leader then processes the same messages, which must not pile up for the next leader. */
+  private static boolean receivesOwnCopies(AbstractMessageListenerContainer container) {
+    return container.isPubSubDomain()
+        && !container.isSubscriptionShared()
+        && container.isAutoStartup();
+  }
+
+  private static void warnOfMissedMessages(
+      DefaultMessageListenerContainer container, Guarded guarded) {
     if (container.isPubSubDomain() && !container.isSubscriptionDurable()) {
       guarded.warn(
           "its subscription is not durable, so the broker keeps nothing while nobody leads. Use a"
@@ -113,7 +144,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     }
   }
 
-  private static boolean acknowledgesBeforeProcessing(DefaultMessageListenerContainer container) {
+  private static boolean acknowledgesAutomatically(AbstractMessageListenerContainer container) {
     int mode = container.getSessionAcknowledgeMode();
     // With JTA, the session itself is not transacted, so the transaction manager is checked too. It
     // has no public getter.
@@ -135,6 +166,19 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
   }
 
   private record Container(MessageListenerContainer target) implements ListenerContainer {
+
+    @Override
+    public String name() {
+      return target instanceof AbstractMessageListenerContainer known
+              && known.getDestinationName() != null
+          ? "of " + known.getDestinationName()
+          : "in " + target.getClass().getSimpleName();
+    }
+
+    @Override
+    public boolean isAutoStartup() {
+      return target.isAutoStartup();
+    }
 
     @Override
     public void start() {

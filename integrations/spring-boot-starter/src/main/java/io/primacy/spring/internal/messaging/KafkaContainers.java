@@ -7,11 +7,13 @@ import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.internal.messaging.ListenerEndpoints.Guarded;
 import io.primacy.spring.internal.methods.LeaderCalls;
 import io.primacy.spring.internal.methods.ListenerContainer;
+import io.primacy.spring.internal.methods.Refusals;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.kafka.annotation.KafkaListenerConfigurer;
 import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
@@ -22,6 +24,7 @@ import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
 import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.kafka.listener.ManualAckListenerErrorHandler;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
 /**
@@ -45,7 +48,7 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
   @Override
   public void configureKafkaListeners(KafkaListenerEndpointRegistrar endpointRegistrar) {
     registrar = endpointRegistrar;
-    if (endpoints.hasLeaderOnlyListeners()) {
+    if (endpoints.hasLeaderOnlyMethods()) {
       Class<KafkaListenerEndpointRegistry> type = KafkaListenerEndpointRegistry.class;
       String name = KafkaListenerConfigUtils.KAFKA_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
       KafkaListenerEndpointRegistry registry =
@@ -58,8 +61,50 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
               (endpoint, factory) ->
                   endpoint instanceof MethodKafkaListenerEndpoint<?, ?> methodEndpoint
                       && register(
-                          registry, methodEndpoint, (KafkaListenerContainerFactory<?>) factory)));
+                          registry, methodEndpoint, (KafkaListenerContainerFactory<?>) factory),
+              KafkaContainers::stopIfRefused));
+      beans
+          .getBeansOfType(
+              MessageListenerContainer.class,
+              /* includeNonSingletons= */ false,
+              /* allowEagerInit= */ false)
+          .values()
+          .forEach(KafkaContainers::stopIfRefused);
     }
+  }
+
+  /** Makes a container without {@link LeaderOnly} stop if its listener's call is refused. */
+  private static void stopIfRefused(Object created) {
+    if (created instanceof AbstractMessageListenerContainer<?, ?> container) {
+      KafkaFailures.observe(
+          container, failure -> Refusals.listenerFailed(new Container(container), failure));
+    }
+  }
+
+  /**
+   * Stops the container of an asynchronous listener without {@link LeaderOnly} if its result fails
+   * with a refusal. Spring then acknowledges the record before any interceptor or container's error
+   * handler sees it, unless the listener has its own error handler that acknowledges manually.
+   */
+  private static void keepRefusedRecords(
+      KafkaListenerEndpointRegistry registry, MethodKafkaListenerEndpoint<?, ?> endpoint) {
+    DirectFieldAccessor fields = new DirectFieldAccessor(endpoint); // There is no getter.
+    if (!fields.isReadableProperty("errorHandler")
+        || fields.getPropertyValue("errorHandler") != null) {
+      return;
+    }
+    endpoint.setErrorHandler(
+        (ManualAckListenerErrorHandler)
+            (_, failure, _, _) -> {
+              MessageListenerContainer container =
+                  registry.getListenerContainer(requireNonNull(endpoint.getId()));
+              if (container != null
+                  && Refusals.listenerFailed(new Container(container), failure)
+                  && !container.isRunning()) {
+                return null;
+              }
+              throw failure;
+            });
   }
 
   private boolean register(
@@ -72,6 +117,9 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
             : Stream.ofNullable(endpoint.getMethod()).toList();
     Guarded guarded = endpoints.guarded(endpoint.getBean(), handlers).orElse(null);
     if (guarded == null) {
+      if (handlers.stream().anyMatch(ListenerEndpoints::hasAsynchronousResult)) {
+        keepRefusedRecords(registry, endpoint);
+      }
       return false;
     }
     registry.registerListenerContainer(endpoint, factory, /* startImmediately= */ false);
@@ -80,19 +128,19 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
     boolean autoStartup = container.isAutoStartup();
     container.setAutoStartup(false);
     if (!(container instanceof AbstractMessageListenerContainer<?, ?>)) {
-      guarded.warn(
+      throw guarded.losesMessages(
           "its container may reject a refused record for good. Use a"
               + " ConcurrentKafkaListenerContainerFactory.");
-    } else if (commitsAutomatically(container, factory)) {
-      guarded.warn(
+    }
+    if (commitsAutomatically(container, factory)) {
+      throw guarded.losesMessages(
           "its consumer acknowledges records whether or not they were processed. Set "
               + AUTO_COMMIT
               + " (spring.kafka.consumer.enable-auto-commit) to false.");
-    } else {
-      // The remaining records of a poll can take longer than the drain limit, so leave them to the
-      // next leader.
-      container.getContainerProperties().setStopImmediate(true);
     }
+    // The remaining records of a poll can take longer than the drain limit, so leave them to the
+    // next leader.
+    container.getContainerProperties().setStopImmediate(true);
     managed.add(container);
     guarded.manage(new Container(container), autoStartup);
     return true;
@@ -122,6 +170,19 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
   }
 
   private record Container(MessageListenerContainer target) implements ListenerContainer {
+
+    @Override
+    public String name() {
+      String[] topics = target.getContainerProperties().getTopics();
+      return topics == null || topics.length == 0
+          ? target.getListenerId()
+          : "of " + String.join(", ", topics);
+    }
+
+    @Override
+    public boolean isAutoStartup() {
+      return target.isAutoStartup();
+    }
 
     @Override
     public void start() {

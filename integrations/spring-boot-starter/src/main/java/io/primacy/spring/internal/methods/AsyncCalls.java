@@ -23,7 +23,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
  * handover waits for the call, and a job's run is not recorded as finished too early.
  *
  * <p>This interceptor runs on the caller's thread. It has the call admitted or refused there, and
- * attaches the decision to the invocation, where {@link LeaderOnlyInterceptor} finds it on the
+ * attaches an admission to the invocation, where {@link LeaderOnlyInterceptor} finds it on the
  * executor's thread. An admitted call has a <em>ticket</em>, which holds up a handover until it is
  * released.
  */
@@ -92,6 +92,9 @@ final class AsyncCalls implements MethodInterceptor {
     }
     if (origin == null) {
       return call.proceed();
+    }
+    if (origin.ticket() == null) {
+      return null; // The call is skipped.
     }
     JobCall job = origin.job();
     Moved queuedCall = new Moved(origin, new CompletableFuture<>());

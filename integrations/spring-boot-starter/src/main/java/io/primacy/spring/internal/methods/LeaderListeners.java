@@ -3,8 +3,12 @@ package io.primacy.spring.internal.methods;
 import io.primacy.election.Leadership;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +19,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The containers of those listeners are <em>managed</em>: this class starts and stops them. All
  * other containers are <em>unmanaged</em>, but if the application stops one during a handover, the
- * handover waits for it too.
+ * handover waits for it too. An unmanaged container becomes managed if its listener fails because
+ * of a refused call (see {@link Refusals}).
  */
 public final class LeaderListeners {
 
+  private static final Logger LOG = System.getLogger("io.primacy.spring.ManagedListener");
+
+  private final String election;
   private final List<ManagedListener> managed = new CopyOnWriteArrayList<>();
+  private final Map<ListenerContainer, ManagedListener> adopted = new ConcurrentHashMap<>();
   private volatile List<ListenerContainer.Registry> registries = List.of();
   private volatile @Nullable Leadership leadership; // Null while no container may run.
   private volatile List<ListenerContainer> stoppedByApplication = List.of();
+
+  LeaderListeners(String election) {
+    this.election = election;
+  }
 
   /** Sets where to look for containers that the application stops itself. */
   public void watch(List<ListenerContainer.Registry> newRegistries) {
@@ -35,6 +48,33 @@ public final class LeaderListeners {
     managed.add(listener);
     if (leads()) {
       listener.start();
+    }
+  }
+
+  /**
+   * Stops a container whose listener was refused, and from now on runs it only while this instance
+   * leads. If it stayed stopped, nobody would consume its messages after a failover.
+   */
+  void adopt(ListenerContainer container) {
+    ManagedListener listener =
+        new ManagedListener(container, List.of(), /* autoStartup= */ true, this::leads);
+    ManagedListener earlier = adopted.putIfAbsent(container, listener);
+    if (earlier != null) {
+      earlier.stopUnlessLeading();
+      return;
+    }
+    managed.add(listener);
+    listener.stopUnlessLeading();
+    // Without auto-startup, the application already follows the leadership events.
+    if (container.isAutoStartup()) {
+      LOG.log(
+          Level.ERROR,
+          "Stopped the listener {0} until this instance leads {1}, because it has failed with a"
+              + " NotLeadingException from a @LeaderOnly method. Put @LeaderOnly on the listener"
+              + " itself. If every instance receives its own copy of each message, catch the"
+              + " exception in the listener instead.",
+          container.name(),
+          election);
     }
   }
 
@@ -85,13 +125,5 @@ public final class LeaderListeners {
   boolean isDelivering(Method method) {
     return managed.stream().anyMatch(each -> each.calls(method))
         && CallStack.hasListenerContainer();
-  }
-
-  /**
-   * Returns whether this thread may be delivering a message from a container that has outlived the
-   * leadership.
-   */
-  boolean isDeliveringLate() {
-    return !stoppedByApplication.isEmpty() && CallStack.hasListenerContainer() && !haveStopped();
   }
 }

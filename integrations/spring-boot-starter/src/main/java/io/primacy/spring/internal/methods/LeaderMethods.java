@@ -9,6 +9,7 @@ import io.primacy.election.internal.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.methods.LeadershipStage.Source;
+import io.primacy.spring.internal.methods.RefusedCall.Role;
 import io.primacy.spring.internal.methods.RunningWork.Call;
 import io.primacy.spring.internal.methods.RunningWork.Ticket;
 import java.lang.reflect.Method;
@@ -17,8 +18,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.event.EventListener;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * Runs or refuses the calls of an election's {@link LeaderOnly} methods.
@@ -27,20 +26,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  * whether to <em>admit</em> the call, which lets the call run. {@link RunningWork} tracks an
  * admitted call, so that a handover can wait for it.
  *
- * <p>A standby refuses all calls, but no single way of refusing suits every caller. Take the method
- * {@code @LeaderOnly void settle()}:
+ * <p>A call that is not admitted is <em>refused</em>. It throws {@link NotLeadingException}, unless
+ * {@link RefusedCall} allows skipping it.
  *
- * <ul>
- *   <li>If a scheduler calls the method, the call is <em>skipped</em>: it returns without running.
- *       An exception would cancel the periodic task of a plain executor for good.
- *   <li>If a controller calls the method, it throws {@link NotLeadingException}. After a skipped
- *       call, the client would be told that its request has succeeded.
- *   <li>If the call delivers a message, it throws too, so that the message is not acknowledged.
- * </ul>
- *
- * <p>A refused call that has to return a value always throws. A <em>ticket</em> is an admission
- * that is granted ahead of the work, as for a queued {@code @Async} call. A handover waits for
- * tickets as it does for running calls.
+ * <p>A <em>ticket</em> is an admission that is granted ahead of the work, as for a queued
+ * {@code @Async} call. A handover waits for tickets as it does for running calls.
  */
 public final class LeaderMethods {
 
@@ -57,7 +47,7 @@ public final class LeaderMethods {
 
   public LeaderMethods(String election) {
     this.election = election;
-    this.listeners = new LeaderListeners();
+    this.listeners = new LeaderListeners(election);
     this.skipped = new SkippedCalls(election);
   }
 
@@ -69,9 +59,13 @@ public final class LeaderMethods {
     return listeners;
   }
 
-  /** Begins to admit calls. */
-  RunningWork beginLeading(Leadership leadership, StartAttempt start, LogWriter log) {
-    RunningWork newWork = new RunningWork(leadership, start, log);
+  /**
+   * Begins to admit calls.
+   *
+   * @param maxWait how long a call may wait for the listeners of {@code Granted}
+   */
+  RunningWork beginLeading(Leadership leadership, Duration maxWait, LogWriter log) {
+    RunningWork newWork = new RunningWork(leadership, maxWait, log);
     work = newWork;
     return newWork;
   }
@@ -81,20 +75,13 @@ public final class LeaderMethods {
     work = null;
   }
 
-  /**
-   * Runs the listeners of an event.
-   *
-   * @param timeout how long the listeners may take
-   */
-  void publish(ApplicationEventPublisher events, LeadershipEvent event, Duration timeout) {
-    Gate gate = requireNonNull(work).gate();
-    gate.setWatch(new ListenerWatch(event.getClass().getSimpleName(), timeout));
+  /** Runs the listeners of an event. */
+  void publish(ApplicationEventPublisher events, LeadershipEvent event) {
     PUBLISHING.set(event);
     try {
       events.publishEvent(event);
     } finally {
       PUBLISHING.remove();
-      gate.setWatch(null);
     }
   }
 
@@ -108,9 +95,8 @@ public final class LeaderMethods {
    *
    * @param job the job run that it belongs to
    * @param ticket its admission, if {@code @Async} has queued it
-   * @param isRefused whether {@code @Async} has queued it only to report its refusal
    */
-  public record Origin(@Nullable JobCall job, @Nullable Ticket ticket, boolean isRefused) {
+  public record Origin(@Nullable JobCall job, @Nullable Ticket ticket) {
 
     void releaseTicket() {
       if (ticket != null) {
@@ -124,6 +110,14 @@ public final class LeaderMethods {
    * null. A nested call counts as part of the outer call.
    */
   public @Nullable Object run(Method method, Origin origin, Body body) throws Exception {
+    try {
+      return runOrRefuse(method, origin, body);
+    } catch (NotLeadingException e) {
+      throw Refusals.note(e, listeners);
+    }
+  }
+
+  private @Nullable Object runOrRefuse(Method method, Origin origin, Body body) throws Exception {
     Call outer = currentCall();
     if (outer != null) {
       return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
@@ -131,18 +125,18 @@ public final class LeaderMethods {
     RunningWork runningWork = work;
     JobCall job = origin.job();
     Call call =
-        runningWork == null || origin.isRefused() || (job != null && job.hasEnded())
+        runningWork == null || (job != null && job.hasEnded())
             ? null
             : runningWork.begin(method, () -> sourceOfCall(runningWork), origin.ticket());
     if (runningWork == null || call == null) {
-      skipOrThrow(method, origin, /* wasLeading= */ runningWork != null);
+      skipOrThrow(method, origin, runningWork);
       return null;
     }
     Leadership leadership = call.leadership();
     try {
       delayHandoverForRequest(runningWork);
       Object result = leadership.whileHeld(() -> body.run(leadership));
-      if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
+      if (call.wasInterrupted() && CallStack.hasMessageListener()) {
         // The interrupted method may have returned early, so its message must not be acknowledged.
         throw NotLeadingException.during(election, leadership.token());
       }
@@ -194,73 +188,72 @@ public final class LeaderMethods {
   }
 
   /**
-   * Refuses a call. The call is skipped only if nobody would mistake that for success. So it throws
-   * if the method returns a value, if the call was admitted before it was queued, or if a
-   * controller makes the call. On a leader, a call from a message container throws too.
+   * Refuses a call, and returns only if the call is skipped.
+   *
+   * @param runningWork the work of the leadership that the call has found, or null on a standby
    */
-  private void skipOrThrow(Method method, Origin origin, boolean wasLeading) {
+  private void skipOrThrow(Method method, Origin origin, @Nullable RunningWork runningWork) {
     if (origin.job() != null) {
       origin.job().markInterrupted();
     }
-    rejectIfMessage(method);
-    boolean maySkip =
-        method.getReturnType() == void.class
-            && origin.ticket() == null
-            && !ControllerDetector.isInController()
-            && !(wasLeading && CallStack.hasListenerContainer());
-    refuse(method, maySkip);
-  }
-
-  /**
-   * Throws if the call delivers a message. Stops the container first, because redeliveries could
-   * otherwise use up the message's attempts within milliseconds.
-   */
-  private void rejectIfMessage(Method method) {
     if (listeners.isDelivering(method)) {
+      // Redeliveries could otherwise use up the message's attempts within milliseconds.
       listeners.stopUnlessLeading(method);
-      throw NotLeadingException.without(election);
     }
+    // The caller of a queued call has already been told that it is admitted, and a running method
+    // must learn that its leadership is over.
+    boolean maySkip =
+        method.getReturnType() == void.class && origin.ticket() == null && currentCall() == null;
+    refuse(method, maySkip, runningWork);
   }
 
   /**
-   * Handles a call that was not admitted.
+   * Refuses a subscription to a method's result.
    *
-   * @param maySkip whether a standby without running work would skip the call
-   * @throws NotLeadingException unless the call is skipped
+   * @param isEmpty whether the result has no values
+   * @throws NotLeadingException unless the subscription is skipped
    */
-  void refuse(Method method, boolean maySkip) {
-    RunningWork runningWork = work;
-    boolean isEnding = runningWork != null && runningWork.isOver();
-    if (runningWork != null && isEnding) {
+  void refuseSubscription(Method method, boolean isEmpty) {
+    refuse(method, isEmpty, work);
+  }
+
+  private void refuse(Method method, boolean maySkip, @Nullable RunningWork runningWork) {
+    if (runningWork != null && runningWork.isOver()) {
       // The call may come from a job's worker thread, which may swallow the exception. So the
       // running jobs are recorded as unfinished.
       runningWork.abandonJobs();
     }
-    if (runningWork != null && CallStack.hasListenerContainer()) {
+    if (maySkip) {
+      RefusedCall call = RefusedCall.of(method, isListenerThatMustContinue());
+      if (call.isSkipped(roleOf(runningWork))) {
+        skipped.report(method, call.caller());
+        return;
+      }
+    }
+    if (runningWork != null
+        && CallStack.hasListenerContainer()
+        && !CallStack.hasAnnotatedListener()) {
       delayRedelivery(runningWork);
     }
-    // Work that is left over from the ending leadership must get an exception, even from a void
-    // method. An interrupted thread may be such work too. A scheduler is exempt, because an
-    // exception would cancel the periodic task of a plain executor for good.
-    boolean mayBeLeftoverWork =
-        (isEnding || (runningWork != null && Thread.currentThread().isInterrupted()))
-            && !isListenerThatMustContinue()
-            && !SkippedCalls.isCalledByScheduler(method);
-    if (!maySkip || mayBeLeftoverWork || listeners.isDeliveringLate()) {
-      // If part of a request was done, its client must not be invited to retry.
-      FencingToken token = ControllerDetector.admittedToken(election);
-      throw token == null
-          ? NotLeadingException.without(election)
-          : NotLeadingException.during(election, token);
-    }
-    skipped.report(method);
+    // If part of a request was done, its client must not be invited to retry.
+    FencingToken token = ControllerDetector.admittedToken(election);
+    throw Refusals.note(
+        token == null
+            ? NotLeadingException.without(election)
+            : NotLeadingException.during(election, token),
+        listeners);
   }
 
-  /**
-   * Returns whether this thread runs an event listener that must not get an exception. A listener
-   * of {@code Revoked} would fail to stop its work, and a listener for another election would end
-   * that election's leadership.
-   */
+  private static Role roleOf(@Nullable RunningWork runningWork) {
+    if (runningWork == null) {
+      return Role.STANDBY;
+    }
+    return runningWork.isOver() || Thread.currentThread().isInterrupted()
+        ? Role.FORMER_LEADER
+        : Role.CHANGING;
+  }
+
+  /** See {@link RefusedCall.Caller#LEADERSHIP_LISTENER}. */
   private boolean isListenerThatMustContinue() {
     LeadershipEvent event = PUBLISHING.get();
     return event instanceof LeadershipEvent.Revoked
@@ -268,13 +261,17 @@ public final class LeaderMethods {
   }
 
   /**
-   * Delays the refusal of a message. Brokers and error handlers give up after about ten attempts,
-   * which must not be used up before a listener of {@code Revoked} has stopped the container.
+   * Delays the exception for a JMS or Kafka container that was created in code, which Primacy may
+   * be unable to stop. Brokers and error handlers give up after about ten attempts, which must not
+   * be used up before a listener of {@code Revoked} has stopped the container.
    */
   private void delayRedelivery(RunningWork ending) {
     long deadline = System.nanoTime() + REDELIVERY_DELAY.toNanos();
     try {
-      ending.await(() -> !ending.equals(work) || System.nanoTime() - deadline > 0);
+      ending.await(() ->
+          !ending.equals(work)
+              || ending.gate().admits(Source.MESSAGE)
+              || System.nanoTime() - deadline > 0);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -320,31 +317,25 @@ public final class LeaderMethods {
    * Admits an {@code @Async} call before it is queued, because its caller does not learn of a later
    * refusal.
    *
-   * @return the decision, or null on a standby, where it is left to the executor's thread
-   * @throws NotLeadingException if a controller or unfinished work makes a call that is refused
+   * @return the decision, which has no ticket if the call is skipped
+   * @throws NotLeadingException if the call is refused, and cannot be skipped
    */
-  @Nullable Origin admitBeforeQueueing(Method method) {
-    // A controller that only publishes an event does not depend on its asynchronous listeners.
-    boolean isRequest =
-        ControllerDetector.isInController()
-            && !AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
+  Origin admitBeforeQueueing(Method method) {
     RunningWork runningWork = work;
     Ticket ticket =
-        runningWork == null
-            ? null
-            : runningWork.reserve(
-                method, () -> isRequest ? sourceOfCall(runningWork) : sourceOfThread());
+        runningWork == null ? null : runningWork.reserve(method, () -> sourceOfCall(runningWork));
+    Origin origin = new Origin(JobCall.take(), ticket);
     if (runningWork != null && ticket != null) {
       delayHandoverForRequest(runningWork);
-    } else if (isRequest || currentCall() != null || listeners.isDelivering(method)) {
-      rejectIfMessage(method);
-      refuse(method, /* maySkip= */ false);
+    } else {
+      skipOrThrow(method, origin, runningWork);
     }
-    // A refusal is not reconsidered on the executor's thread, which would be mistaken for a job's
-    // worker thread and could be admitted.
-    return runningWork == null
-        ? null
-        : new Origin(JobCall.take(), ticket, /* isRefused= */ ticket == null);
+    return origin;
+  }
+
+  boolean isLeading() {
+    RunningWork runningWork = work;
+    return runningWork != null && runningWork.leadership().isHeld();
   }
 
   /** Returns the call that this thread is running, which must exist. */
@@ -352,7 +343,7 @@ public final class LeaderMethods {
     return requireNonNull(currentCall());
   }
 
-  private @Nullable Call currentCall() {
+  @Nullable Call currentCall() {
     RunningWork runningWork = work;
     return runningWork == null ? null : runningWork.current();
   }

@@ -44,9 +44,9 @@ import org.springframework.util.ClassUtils;
  *       ReactiveWork} replaces it with a publisher that treats each subscription as a call.
  * </ul>
  *
- * <p>An {@code @Async} call is seen twice. On the leader, {@link AsyncCalls} has the call admitted
- * or refused before it is queued. This interceptor then finds that decision, the call's {@link
- * Origin}, on the executor's thread.
+ * <p>An {@code @Async} call is seen twice. {@link AsyncCalls} has the call admitted or refused
+ * before it is queued. This interceptor then finds that decision, the call's {@link Origin}, on the
+ * executor's thread.
  */
 public final class LeaderOnlyInterceptor implements MethodInterceptor {
 
@@ -85,13 +85,21 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
   }
 
-  /** Lets handovers wait for the queued {@code @Async} calls of a guarded bean. */
-  static void trackAsyncCalls(Object bean) {
+  /**
+   * Lets handovers wait for the queued {@code @Async} calls of a guarded bean, and ends its retries
+   * with the leadership. Call this when the proxy has all its advice.
+   */
+  static void completeProxy(Object bean) {
     if (bean instanceof Advised proxy) {
       for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
-        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::admitAsyncCall).addTo(bean);
+        LeaderOnlyInterceptor interceptor = (LeaderOnlyInterceptor) advisor.getAdvice();
+        new AsyncCalls(interceptor::admitAsyncCall).addTo(bean);
       }
     }
+  }
+
+  private LeaderMethods electionOf(MethodInvocation call) {
+    return calls().methods(annotationOf(call, methodOf(call)).orElseThrow().value());
   }
 
   /*
@@ -108,8 +116,8 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   }
 
   /**
-   * Decides whether an {@code @Async} call may run, before it is queued. Returns empty on a
-   * standby, or if the method lacks {@link LeaderOnly}.
+   * Decides whether an {@code @Async} call may run, before it is queued. Returns empty if the
+   * method lacks {@link LeaderOnly}.
    */
   private Optional<Origin> admitAsyncCall(MethodInvocation call) {
     Method method = methodOf(call);
@@ -144,13 +152,11 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
-    // An @Async call was admitted or refused before it moved to this thread. Nothing has been
+    // An @Async call was admitted before it moved to this thread. Nothing has been
     // decided about a direct call yet, but it may belong to a run of a job.
     AsyncCalls.Moved queuedCall = AsyncCalls.attachedTo(call);
     Origin origin =
-        queuedCall != null
-            ? queuedCall.origin()
-            : new Origin(JobCall.take(), /* ticket= */ null, /* isRefused= */ false);
+        queuedCall != null ? queuedCall.origin() : new Origin(JobCall.take(), /* ticket= */ null);
     Callable<@Nullable Object> work =
         () ->
             leaderCalls.run(

@@ -9,6 +9,8 @@ import io.primacy.spring.internal.annotations.AnnotationWarnings;
 import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
 import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
 import io.primacy.spring.internal.annotations.LeaderOnlyScanner;
+import io.primacy.spring.internal.annotations.MessageListeners;
+import io.primacy.spring.internal.annotations.SelfCalls;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -56,6 +58,9 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
   /* The names of the guarded beans, because another post-processor may wrap the proxy, too. */
   private final transient Set<String> guardedBeans = ConcurrentHashMap.newKeySet();
+
+  /* Saves reading a class file again for each instance of a prototype bean. */
+  private final transient Set<Class<?>> checkedForSelfCalls = ConcurrentHashMap.newKeySet();
 
   private final transient ObjectProvider<? extends LeaderCalls> callsProvider;
   private final transient TaskOwners owners;
@@ -170,12 +175,22 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
                 && factory.getMergedBeanDefinition(name) instanceof AbstractBeanDefinition merged
             ? merged
             : null;
+    Class<?> bean = ClassUtils.getUserClass(type);
     methodsOf(type)
         .forEach((method, annotation) ->
-            ProxyLimits.refusal(ClassUtils.getUserClass(type), definition, method, annotation)
-                .ifPresent(reason -> {
-                  throw new StartupException(reason);
-                }));
+            ProxyLimits.refusal(bean, definition, method, annotation)
+                .or(() -> MessageListeners.refusal(bean, method, factory))
+                .ifPresent(LeaderOnlyProcessor::refuse));
+    if (!checkedForSelfCalls.contains(bean)) {
+      Set<Method> guarded = methodsOf(type).keySet();
+      SelfCalls.refusal(bean, guarded, method -> ProxyLimits.isCallback(bean, definition, method))
+          .ifPresent(LeaderOnlyProcessor::refuse);
+      checkedForSelfCalls.add(bean);
+    }
+  }
+
+  private static void refuse(String reason) {
+    throw new StartupException(reason);
   }
 
   /* Makes the checks that need the finished proxy. */

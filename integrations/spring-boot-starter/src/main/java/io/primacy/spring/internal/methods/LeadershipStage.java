@@ -8,10 +8,9 @@ import io.primacy.spring.LeadershipEvent;
  * a call of a {@link LeaderOnly} method runs (is <em>admitted</em>), waits or is refused. {@link
  * LeaderSequence} advances the stage, and {@link Gate} enforces the verdict.
  *
- * <p>While the listeners of a {@link LeadershipEvent} run, a call from an unknown thread waits,
- * because no other choice is safe. If the thread works for a listener, skipping the call would lose
- * its work item. If the thread is a polling loop, throwing would end the loop, and running the call
- * would expose half-loaded state.
+ * <p>Calls wait only for the listeners of {@link LeadershipEvent.Granted}, because they can run
+ * afterwards. A call that waited during a handover would be refused in the end, and could block a
+ * listener of {@link LeadershipEvent.Revoked} that waits for its thread.
  */
 enum LeadershipStage {
 
@@ -36,10 +35,7 @@ enum LeadershipStage {
   ABORTING,
 
   /** Any work that the event listeners have left running is finishing. */
-  CLOSED,
-
-  /** All work has ended, and this instance is a standby again. */
-  ENDED;
+  CLOSED;
 
   /** Where a call comes from. */
   enum Source {
@@ -69,26 +65,20 @@ enum LeadershipStage {
   }
 
   Verdict verdictOn(Source source) {
-    if (this == OPEN || this == ENDED) {
-      return this == OPEN ? Verdict.RUN : Verdict.REFUSE;
+    boolean runs =
+        switch (source) {
+          case OWN -> this != CLOSED;
+          case FINISHING -> this == DRAINING || this == SETTLING;
+          case MESSAGE -> this == DRAINING || this == REVOKING;
+          case OTHER -> this == DRAINING;
+          case SCHEDULE, REQUEST, TIMER -> false;
+        };
+    if (runs || this == OPEN) {
+      return Verdict.RUN;
     }
-    return switch (source) {
-      case OWN -> this == CLOSED ? Verdict.REFUSE : Verdict.RUN;
-      case FINISHING -> this == DRAINING || this == SETTLING ? Verdict.RUN : Verdict.WAIT;
-      case SCHEDULE, REQUEST -> Verdict.REFUSE;
-      case TIMER ->
-          switch (this) {
-            case STARTING, DRAINING, SETTLING -> Verdict.WAIT;
-            default -> Verdict.REFUSE; // A listener may be waiting for the timer to stop.
-          };
-      case MESSAGE ->
-          switch (this) {
-            case DRAINING, REVOKING -> Verdict.RUN;
-            case STARTING, SETTLING -> Verdict.WAIT;
-            default -> Verdict.REFUSE;
-          };
-      case OTHER -> this == DRAINING ? Verdict.RUN : Verdict.WAIT;
-    };
+    // These two come again by themselves, and their threads are needed for other work.
+    boolean comesAgain = source == Source.SCHEDULE || source == Source.REQUEST;
+    return this == STARTING && !comesAgain ? Verdict.WAIT : Verdict.REFUSE;
   }
 
   /**
@@ -99,7 +89,7 @@ enum LeadershipStage {
     return switch (this) {
       case STARTING, REVOKING, ABORTING, CLOSED -> Source.OWN;
       case DRAINING, SETTLING -> Source.FINISHING;
-      case OPEN, ENDED -> Source.OTHER;
+      case OPEN -> Source.OTHER;
     };
   }
 }

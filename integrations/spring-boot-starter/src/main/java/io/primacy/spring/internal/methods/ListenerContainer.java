@@ -14,6 +14,11 @@ public interface ListenerContainer {
     List<ListenerContainer> unmanaged();
   }
 
+  /** Returns the name by which users know the listener. Does not block. */
+  String name();
+
+  boolean isAutoStartup();
+
   void start();
 
   /**

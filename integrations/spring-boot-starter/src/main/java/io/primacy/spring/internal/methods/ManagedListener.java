@@ -53,6 +53,10 @@ final class ManagedListener {
     this.leads = leads;
   }
 
+  String name() {
+    return container.name();
+  }
+
   boolean calls(Method method) {
     return methods.contains(method);
   }
@@ -96,7 +100,7 @@ final class ManagedListener {
     } catch (RuntimeException | Error e) {
       LOG.log(
           Level.WARNING,
-          "Cannot start the listener " + methods.get(0) + ". Primacy retries while it leads.",
+          "Cannot start the listener " + name() + ". Primacy retries while it leads.",
           e);
       stopOnCurrentThread(); // Kafka's container counts as running after a failed start.
       retryIn(retryMillis);
@@ -154,11 +158,11 @@ final class ManagedListener {
       }
       container.stop();
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "Cannot stop the listener " + methods.get(0), e);
+      LOG.log(Level.WARNING, "Cannot stop the listener " + name(), e);
     }
   }
 
   private void warn(String problem) {
-    LOG.log(Level.WARNING, "The listener {0} {1}", methods.get(0), problem);
+    LOG.log(Level.WARNING, "The listener {0} {1}", name(), problem);
   }
 }

@@ -131,7 +131,8 @@ final class ProxyLimits {
         + " is in another package or class loader. Make it protected or public.";
   }
 
-  private static boolean isCallback(
+  /** Returns whether Spring calls the method directly, to create or destroy the bean. */
+  static boolean isCallback(
       Class<?> bean, @Nullable AbstractBeanDefinition definition, Method method) {
     MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.SUPERCLASS);
     if (CALLBACKS.stream().anyMatch(annotations::isPresent)) {

@@ -48,12 +48,22 @@ final class ReactiveWork {
     return result instanceof Mono ? guarded.singleOrEmpty() : guarded;
   }
 
+  /** Returns a publisher that fails if somebody subscribes after the leadership has ended. */
+  static Object checked(LeaderMethods methods, Object result) {
+    Flux<Object> checked =
+        Flux.defer(() ->
+            methods.isLeading()
+                ? Flux.<Object>from((Publisher<?>) result)
+                : Flux.error(NotLeadingException.without(methods.election())));
+    return result instanceof Mono ? checked.singleOrEmpty() : checked;
+  }
+
   /** Returns a publisher that calls the method for each subscription on the leader. */
   static Object deferred(LeaderMethods methods, Method method, Callable<@Nullable Object> body) {
-    boolean maySkip =
-        ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class
-            && !ControllerDetector.isInController();
-    Flux<Object> standby = Mono.fromRunnable(() -> methods.refuse(method, maySkip)).flux();
+    boolean isEmpty =
+        ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class;
+    Flux<Object> standby =
+        Mono.fromRunnable(() -> methods.refuseSubscription(method, isEmpty)).flux();
     Flux<Object> work = Mono.fromCallable(body).flatMapMany(result -> (Publisher<?>) result);
     Flux<Object> guarded = onLeader(methods, method, work, standby);
     return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
@@ -66,14 +76,10 @@ final class ReactiveWork {
   private static Flux<Object> onLeader(
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
     return Flux.from(subscriber -> {
-      try {
-        if (!methods.runSubscription(
-            method,
-            leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
-          standby.subscribe(subscriber);
-        }
-      } catch (NotLeadingException refusedTransaction) { // A publisher must not throw.
-        Flux.error(refusedTransaction).subscribe(subscriber);
+      if (!methods.runSubscription(
+          method,
+          leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
+        standby.subscribe(subscriber);
       }
     });
   }

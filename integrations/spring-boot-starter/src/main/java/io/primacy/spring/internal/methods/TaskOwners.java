@@ -92,7 +92,7 @@ public final class TaskOwners
         }
       }
     }
-    LeaderOnlyInterceptor.trackAsyncCalls(bean); // The proxy has its @Async advice only now.
+    LeaderOnlyInterceptor.completeProxy(bean); // The proxy has its @Async advice only now.
     return bean;
   }
 

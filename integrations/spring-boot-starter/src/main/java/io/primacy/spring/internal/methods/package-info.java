@@ -5,7 +5,8 @@
  * <p>Start at {@code LeaderMethods}, which gets each call from {@code LeaderOnlyInterceptor}.
  * {@code LeaderOnlyProcessor} creates the proxies, and {@code LeaderSequence} starts and stops the
  * leader's work in order. {@code LeadershipStage} says which calls run, wait or are refused
- * meanwhile. May use {@code annotations}.
+ * meanwhile, and {@code RefusedCall} says which refused calls are skipped. May use {@code
+ * annotations}.
  */
 @NullMarked
 package io.primacy.spring.internal.methods;

@@ -8,10 +8,6 @@ import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import io.primacy.spring.internal.jobs.LeaderJobsTest;
-import jakarta.jms.Message;
-import jakarta.jms.MessageListener;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -22,10 +18,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.event.EventListener;
-import org.springframework.integration.annotation.ServiceActivator;
-import org.springframework.jms.annotation.JmsListener;
-import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
@@ -154,37 +146,5 @@ final class AnnotationWarningsTest {
   @Test
   void aMethodThatLosesItsFenceIsReported(CapturedOutput output) {
     assertWarnings(Fenced.class, output, "loses.. is not fenced", "overridden.. is not fenced");
-  }
-
-  @Retention(RetentionPolicy.RUNTIME)
-  @interface RabbitListener {}
-
-  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
-  @LeaderOnly
-  static class Listeners implements MessageListener {
-    @RabbitListener
-    void rabbit(String message) {}
-
-    @ServiceActivator
-    void channel(String message) {}
-
-    @Override
-    public void onMessage(Message message) {}
-
-    @JmsListener(destination = "a")
-    @JmsListener(destination = "b")
-    void jms(String message) {}
-
-    @KafkaListener(topics = "a")
-    void kafka(String message) {}
-
-    @EventListener
-    void event(String event) {}
-  }
-
-  @Test
-  void listenersThatPrimacyCannotStopAreReported(CapturedOutput output) {
-    assertWarnings(
-        Listeners.class, output, "rabbit.*Granted", "channel.*Granted", "onMessage.*Granted");
   }
 }

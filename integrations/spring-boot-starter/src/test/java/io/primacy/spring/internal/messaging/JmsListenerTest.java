@@ -104,12 +104,13 @@ final class JmsListenerTest {
     @Bean
     DefaultJmsListenerContainerFactory jmsListenerContainerFactory(
         @Value("${auto:true}") boolean auto,
-        @Value("${safe:true}") boolean safe,
+        @Value("${transacted:true}") boolean transacted,
+        @Value("${topic:false}") boolean topic,
         @Value("${broker:" + BROKER + "}") String url) {
       var containers = new DefaultJmsListenerContainerFactory();
       containers.setConnectionFactory(new ActiveMQConnectionFactory(url));
-      containers.setSessionTransacted(safe);
-      containers.setPubSubDomain(!safe);
+      containers.setSessionTransacted(transacted);
+      containers.setPubSubDomain(topic);
       containers.setAutoStartup(auto);
       containers.setReceiveTimeout(50L);
       return containers;
@@ -214,7 +215,8 @@ final class JmsListenerTest {
         trace.mayBook.complete(null);
       }
     }
-    assertThat(output).doesNotContain("can lose messages", "auto-startup", "did not run");
+    assertThat(output)
+        .doesNotContain("can miss messages", "Stopped the listener", "auto-startup", "did not run");
   }
 
   @ParameterizedTest
@@ -238,7 +240,6 @@ final class JmsListenerTest {
   void aContainerThatSomebodyStartsOnAStandbyReturnsItsMessagesAndStops() throws Exception {
     send("a", "b");
     try (Instance standby = start("n1", Managed.class, "primacy.candidate=false")) {
-      standby.bean(Managed.class).pay("a direct call is skipped as usual");
       container(standby).start();
       await("it stops").until(() -> !container(standby).isRunning());
       standby.context().stop();
@@ -306,14 +307,32 @@ final class JmsListenerTest {
   }
 
   @Test
+  void aSessionThatAcknowledgesRefusedMessagesPreventsTheStart() {
+    assertThat(Instance.refusal(() -> start("n1", Managed.class, "transacted=false").close()))
+        .containsPattern("Payouts.pay.*spring.jms.listener.session.transacted=true");
+  }
+
+  @Test
   @Tag("slow")
-  void settingsThatCanLoseMessagesAreReported(CapturedOutput output) {
-    try (Instance instance = start("n1", Managed.class, "safe=false")) {
-      // Otherwise Spring discards an acknowledged message that arrives during a handover.
-      assertThat(container(instance)).extracting("acceptMessagesWhileStopping").isEqualTo(true);
+  void aTopicThatKeepsNoMessagesIsReported(CapturedOutput output) {
+    start("n1", Managed.class, "topic=true").close();
+    assertThat(output).containsPattern("Payouts.pay.*not durable");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPlainListenerThatFailsOnAStandbyLeavesItsMessagesToTheLeader(CapturedOutput output)
+      throws Exception {
+    try (Instance leader = start("n1", Application.class).onceLeading();
+        Instance standby = start("n2", Payouts.class)) {
+      standby.bean(Trace.class).mayBook.complete(null);
+      send("a", "b", "c");
+      await("the error").until(() -> output.getAll().contains("Stopped the listener of payouts"));
+      assertThat(container(standby).isRunning()).isFalse();
+
+      leader.stop();
+
+      assertBooks(standby, "a", "b", "c");
     }
-    assertThat(output)
-        .containsPattern("Payouts.pay.*spring.jms.listener.session.transacted=true")
-        .containsPattern("Payouts.pay.*not durable");
   }
 }

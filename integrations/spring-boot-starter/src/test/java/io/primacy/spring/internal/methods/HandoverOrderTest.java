@@ -117,7 +117,10 @@ final class HandoverOrderTest {
 
     @EventListener
     void revoked(LeadershipEvent.Revoked event) {
-      payer.pay("revoked");
+      payer.probe(); // Must not throw, even after a lost lease.
+      if (event.reason().isOrderly()) {
+        payer.pay("revoked");
+      }
     }
   }
 
@@ -198,16 +201,17 @@ final class HandoverOrderTest {
       Trace trace = instance.bean(Trace.class);
       Payer payer = instance.bean(Payer.class);
       trace.begun.get();
-      payer.pay("worker");
+      CompletableFuture<Void> worker = inBackground(() -> payer.pay("worker"));
       Thread timer = trace.timer.get();
       await("the timer waits").until(() -> timer.getState().name().endsWith("WAITING"));
-      assertThat(trace.paid).containsExactly("granted", "worker");
+      assertThat(trace.paid).containsExactly("granted");
       assertThat(trace.ticks).hasValue(0);
       assertThat(serves(payer)).isFalse();
 
       trace.mayEnd.complete(null);
       await("schedules and requests").until(() -> trace.ticks.get() > 0 && serves(payer));
       await("the timer's call").until(() -> trace.paid.contains("timer"));
+      worker.get();
     }
   }
 
@@ -317,7 +321,7 @@ final class HandoverOrderTest {
       } finally {
         mayEnd.complete(null);
       }
-      await("a plain standby").ignoreExceptions().untilAsserted(() -> payer.pay("skipped"));
+      await("a plain standby").ignoreExceptions().untilAsserted(payer::probe);
       assertThat(trace.paid).containsExactly("begun");
       assertThat(output).doesNotContain("threw an exception while stopping");
 
@@ -335,31 +339,5 @@ final class HandoverOrderTest {
     }
     assertRecorded(Result.UNFINISHED);
     assertThat(output).containsPattern("Interrupted .*payAll.*primacy.election.timing.drain-limit");
-  }
-
-  @Test
-  void aStandbyWarnsOncePerMethodUnlessTheSchedulerCallsIt(CapturedOutput output) throws Exception {
-    try (Instance standby =
-        Instance.start(store, "n1", Application.class, "primacy.candidate=false")) {
-      Payer payer = standby.bean(Payer.class);
-      payer.pay("a");
-      payer.pay("b");
-      Trace trace = standby.bean(Trace.class);
-      var unused =
-          standby
-              .bean(TaskScheduler.class)
-              .scheduleWithFixedDelay(
-                  () -> {
-                    payer.probe();
-                    trace.timers.incrementAndGet();
-                  },
-                  Duration.ofMillis(5));
-      await("the scheduler runs").until(() -> trace.timers.get() > 3);
-      assertThat(trace.paid).isEmpty();
-      assertThat(output.getAll().lines().filter(line -> line.contains("did not run")))
-          .singleElement()
-          .asString()
-          .contains("WARN", "Payer.pay(");
-    }
   }
 }

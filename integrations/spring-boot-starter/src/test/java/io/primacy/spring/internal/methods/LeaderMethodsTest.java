@@ -54,7 +54,7 @@ import reactor.core.publisher.Mono;
 /** Calls and message listeners at the edges of a leadership, without an application context. */
 final class LeaderMethodsTest {
 
-  private static final Origin DIRECT = new Origin(null, null, false);
+  private static final Origin DIRECT = new Origin(null, null);
 
   @AutoClose private final SimulatedStore store = SimulatedStore.in(VirtualTime.seeded(1));
   private final LeaderMethods methods = new LeaderMethods("ledger");
@@ -86,6 +86,16 @@ final class LeaderMethodsTest {
 
     volatile boolean isRunning;
     volatile CompletableFuture<Boolean> message = CompletableFuture.completedFuture(true);
+
+    @Override
+    public String name() {
+      return "of payouts";
+    }
+
+    @Override
+    public boolean isAutoStartup() {
+      return true;
+    }
 
     @Override
     public void start() {
@@ -220,13 +230,21 @@ final class LeaderMethodsTest {
   }
 
   @Test
-  void aQueuedCallDoesNotRunIfItWasRefusedOrItsJobHasEnded() {
+  void aQueuedCallDoesNotRunIfItsJobHasEnded() {
     start();
-    call(new Origin(newJob(), null, /* isRefused= */ true), this::pay);
     JobCall ended = newJob();
     ended.markInterrupted();
-    call(new Origin(ended, null, /* isRefused= */ false), this::pay);
-    assertThat(trace).containsExactly("INTERRUPTED", "INTERRUPTED");
+    assertRefused(
+        () -> call(new Origin(ended, methods.admitBeforeQueueing(RUN).ticket()), this::pay));
+    assertThat(trace).containsExactly("INTERRUPTED");
+  }
+
+  @Test
+  void aRunWhoseAsynchronousCallIsRefusedIsUnfinished() {
+    start();
+    work().gate().enter(LeadershipStage.SETTLING);
+    assertRefused(() -> newJob().run(() -> methods.admitBeforeQueueing(RUN)));
+    assertThat(trace).containsExactly("INTERRUPTED");
   }
 
   @Test
@@ -264,7 +282,7 @@ final class LeaderMethodsTest {
     start();
     call(DIRECT, () -> methods.requireCurrentCall().include("daily", newJob()));
     work().gate().enter(LeadershipStage.CLOSED);
-    assertRefused(() -> call(new Origin(null, null, /* isRefused= */ true), this::pay));
+    assertRefused(() -> pay());
     assertThat(trace).containsExactly("INTERRUPTED");
   }
 
@@ -329,28 +347,6 @@ final class LeaderMethodsTest {
     assertThat(work().hasEnded()).as("a handover waits for the request").isFalse();
     request.requestCompleted();
     assertThat(work().hasEnded()).isTrue();
-  }
-
-  @Test
-  void theExceptionsForAListenerEndWithItsEvent() {
-    start();
-    methods.publish(
-        event -> CompletableFuture.runAsync(this::callWhileSettling, OwnThread::start).join(),
-        new LeadershipEvent.Granted(leadership),
-        Duration.ZERO);
-    assertThat(trace).containsExactly("paid");
-
-    Thread.currentThread().interrupt(); // Ends the wait at the gate.
-    try {
-      assertRefused(this::callWhileSettling);
-    } finally {
-      Thread.interrupted();
-    }
-  }
-
-  private void callWhileSettling() {
-    work().gate().enter(LeadershipStage.SETTLING);
-    pay();
   }
 
   @Test

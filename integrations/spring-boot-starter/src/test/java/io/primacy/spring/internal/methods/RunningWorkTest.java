@@ -8,8 +8,6 @@ import io.primacy.spring.internal.methods.JobCall.Outcome;
 import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import io.primacy.spring.internal.methods.RunningWork.Call;
 import io.primacy.spring.internal.methods.RunningWork.Ticket;
-import io.primacy.spring.internal.methods.StartAttempt.Patience;
-import io.primacy.testing.OwnThread;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +41,7 @@ final class RunningWorkTest {
   }
 
   private RunningWork newWork() {
-    return new RunningWork(leadership, new StartAttempt(0, 0, Patience.ENDLESS), new LogWriter());
+    return new RunningWork(leadership, Duration.ofMinutes(1), new LogWriter());
   }
 
   private JobCall newJob() {
@@ -80,16 +78,16 @@ final class RunningWorkTest {
     work.interrupt("the leadership ends.", /* includeInterrupted= */ false);
   }
 
-  /* The table of callers in the reference. Its columns are the stages, from STARTING to ENDED. */
+  /* The table of callers in the reference. Its columns are the stages, from STARTING to CLOSED. */
   @ParameterizedTest
   @CsvSource({
-    "OWN,       RUN    RUN RUN    RUN    RUN    RUN    REFUSE REFUSE",
-    "FINISHING, WAIT   RUN RUN    RUN    WAIT   WAIT   WAIT   REFUSE",
-    "SCHEDULE,  REFUSE RUN REFUSE REFUSE REFUSE REFUSE REFUSE REFUSE",
-    "REQUEST,   REFUSE RUN REFUSE REFUSE REFUSE REFUSE REFUSE REFUSE",
-    "TIMER,     WAIT   RUN WAIT   WAIT   REFUSE REFUSE REFUSE REFUSE",
-    "MESSAGE,   WAIT   RUN RUN    WAIT   RUN    REFUSE REFUSE REFUSE",
-    "OTHER,     WAIT   RUN RUN    WAIT   WAIT   WAIT   WAIT   REFUSE"
+    "OWN,       RUN    RUN RUN    RUN    RUN    RUN    REFUSE",
+    "FINISHING, WAIT   RUN RUN    RUN    REFUSE REFUSE REFUSE",
+    "SCHEDULE,  REFUSE RUN REFUSE REFUSE REFUSE REFUSE REFUSE",
+    "REQUEST,   REFUSE RUN REFUSE REFUSE REFUSE REFUSE REFUSE",
+    "TIMER,     WAIT   RUN REFUSE REFUSE REFUSE REFUSE REFUSE",
+    "MESSAGE,   WAIT   RUN RUN    REFUSE RUN    REFUSE REFUSE",
+    "OTHER,     WAIT   RUN RUN    REFUSE REFUSE REFUSE REFUSE"
   })
   void eachCallerRunsWaitsOrIsRefusedAsDocumented(Source source, String verdicts) {
     assertThat(Arrays.stream(LeadershipStage.values()).map(stage -> stage.verdictOn(source).name()))
@@ -123,21 +121,6 @@ final class RunningWorkTest {
           return Source.OTHER;
         };
     assertThat(work.reserve("queued", slow)).isNull();
-  }
-
-  @Test
-  void aStuckListenerLetsPassOnlyTheCallsThatWouldWait() {
-    ListenerWatch watch =
-        CompletableFuture.supplyAsync(
-                () -> new ListenerWatch("Granted", Duration.ZERO), OwnThread::start)
-            .join();
-    gate.setWatch(watch);
-    gate.enter(LeadershipStage.STARTING);
-    assertThat(begins(Source.TIMER, null)).isTrue();
-
-    gate.enter(LeadershipStage.ABORTING);
-
-    assertThat(begins(Source.TIMER, null)).isFalse();
   }
 
   @ParameterizedTest
