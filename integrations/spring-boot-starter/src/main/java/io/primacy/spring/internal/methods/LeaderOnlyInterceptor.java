@@ -94,6 +94,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
         LeaderOnlyInterceptor interceptor = (LeaderOnlyInterceptor) advisor.getAdvice();
         new AsyncCalls(interceptor::admitAsyncCall).addTo(bean);
+        RetryAttempts.addTo(bean, interceptor::electionOf);
       }
     }
   }
