@@ -1,6 +1,5 @@
 package io.primacy.ledger;
 
-import tools.jackson.databind.ObjectMapper;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.ObjectMapper;
 
 /** One process of the example application. */
 final class Instance implements AutoCloseable {

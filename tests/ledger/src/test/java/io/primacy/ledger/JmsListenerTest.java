@@ -11,9 +11,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration;
-import org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.jms.annotation.JmsListener;
@@ -49,6 +49,11 @@ final class JmsListenerTest extends ListenerTests {
     return new Style(Recipe.class, List.of("spring.jms.listener.auto-startup=false"));
   }
 
+  @Override
+  Style plain() {
+    return new Style(Plain.class, List.of());
+  }
+
   @ImportAutoConfiguration({
     PrimacyAutoConfiguration.class,
     ArtemisAutoConfiguration.class,
@@ -68,6 +73,14 @@ final class JmsListenerTest extends ListenerTests {
 
     @JmsListener(id = "payouts", destination = "${destination}")
     @LeaderOnly
+    void pay(String payout) {
+      handle(payout);
+    }
+  }
+
+  static class Plain extends JmsPayouts {
+
+    @JmsListener(id = "payouts", destination = "${destination}")
     void pay(String payout) {
       handle(payout);
     }

@@ -5,9 +5,11 @@ import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -47,6 +49,21 @@ final class KafkaListenerTest extends ListenerTests {
     return new Style(Recipe.class, List.of());
   }
 
+  @Override
+  Style plain() {
+    return new Style(Plain.class, List.of());
+  }
+
+  @Test
+  void aPlainBatchListenerOnAStandbyLosesNoMessage() throws Exception {
+    refuseOnAStandby(new Style(Batch.class, List.of()));
+  }
+
+  @Test
+  void aPlainAsynchronousListenerOnAStandbyLosesNoMessage() throws Exception {
+    refuseOnAStandby(new Style(Asynchronous.class, List.of()));
+  }
+
   @ImportAutoConfiguration({PrimacyAutoConfiguration.class, KafkaAutoConfiguration.class})
   abstract static class KafkaPayouts extends Payouts {
 
@@ -64,6 +81,30 @@ final class KafkaListenerTest extends ListenerTests {
     @LeaderOnly
     void pay(String payout) {
       handle(payout);
+    }
+  }
+
+  static class Plain extends KafkaPayouts {
+
+    @KafkaListener(id = "payouts", idIsGroup = false, topics = "${destination}")
+    void pay(String payout) {
+      handle(payout);
+    }
+  }
+
+  static class Batch extends KafkaPayouts {
+
+    @KafkaListener(id = "payouts", idIsGroup = false, topics = "${destination}", batch = "true")
+    void pay(List<String> payouts) {
+      payouts.forEach(this::handle);
+    }
+  }
+
+  static class Asynchronous extends KafkaPayouts {
+
+    @KafkaListener(id = "payouts", idIsGroup = false, topics = "${destination}")
+    CompletableFuture<Void> pay(String payout) {
+      return CompletableFuture.runAsync(() -> handle(payout));
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.SmartLifecycle;
 
-/** What the listeners of {@link ListenerTests} have in common. They book through another bean. */
+/** What the listeners of {@link RecipeTests} have in common. They book through another bean. */
 abstract class Payouts {
 
   @Autowired private Gate gate;
