@@ -11,7 +11,7 @@ x-server: &server
   volumes: ["./tests/system/containers/zoo.cfg:/conf/zoo.cfg:ro"]
 
 x-node: &node
-  image: ${PRIMACY_JAVA_IMAGE:-eclipse-temurin:17-jre}
+  image: ${PRIMACY_JAVA_IMAGE:-eclipse-temurin:25-jre}
   networks: [primacy]
   depends_on: [zk1, zk2, zk3]
   stop_grace_period: 30s

@@ -1,25 +1,9 @@
 name: Toolchain
-description: Installs the JDK and the Maven that build Primacy, and an older JDK for the tests.
-
-inputs:
-  older-java:
-    description: The version of the older JDK.
-    required: true
-
-outputs:
-  older-java:
-    description: The java program of the older JDK.
-    value: ${{ steps.older.outputs.path }}/bin/java
+description: Installs the JDK and the Maven that build Primacy.
 
 runs:
   using: composite
   steps:
-    - id: older
-      uses: actions/setup-java@v5
-      with:
-        distribution: temurin
-        java-version: ${{ inputs.older-java }}
-    # The last one becomes the default.
     - uses: actions/setup-java@v5
       with:
         distribution: temurin

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * What a few bytes to a voter's port can do to its process, which runs as {@code ./primacy} does.
  */
 @Tag("service")
-@Tag("jdk")
 final class HostileMessagesTest {
 
   private static final int NAME = 1;

@@ -12,12 +12,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /** A missing JVM flag causes one error that names the flag, before any Atomix code runs. */
 @Tag("service")
-@Tag("jdk")
 final class JavaAccessTest {
 
   @Test
@@ -42,7 +39,6 @@ final class JavaAccessTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_23, disabledReason = "Older versions cannot deny Unsafe")
   void theFlagThatAllowsUnsafeIsNamed() throws Exception {
     JavaCommand command =
         JavaCommand.of(WithoutTheFlag.class)

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With TLS, only voters and clients that have a key can take part. */
 @Tag("service")
-@Tag("jdk")
 final class TlsTest {
 
   private Certificates certificates;

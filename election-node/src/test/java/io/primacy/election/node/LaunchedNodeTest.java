@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that the launcher has started with a private copy of this Java. */
 @Tag("soak")
-@Tag("jdk")
-@NeedsLinux("jspawnhelper and GNU env")
+@NeedsLinux("jspawnhelper")
 class LaunchedNodeTest {
 
   @AutoClose private static final PostgresServer server = PostgresServer.start();

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("service")
-@Tag("jdk")
 final class EndpointTest {
 
   /** Twice as many as the system has to choose from. */

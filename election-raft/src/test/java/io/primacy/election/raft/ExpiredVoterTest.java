@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("service")
-@Tag("jdk")
 final class ExpiredVoterTest extends ExpiredVoters {
 
   ExpiredVoterTest(@TempDir Path directory) throws IOException {

@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With TLS, the certificate decides who takes part, and how. */
 @Tag("service")
-@Tag("jdk")
 final class TlsTest {
 
   @TempDir Path directory;

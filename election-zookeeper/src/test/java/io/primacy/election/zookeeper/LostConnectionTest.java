@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("service")
-@Tag("jdk")
 final class LostConnectionTest {
 
   /** Of the far backend. Shorter than the client needs to notice a silent connection. */

@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connects to a server that requires TLS with client certificates. */
 @Tag("service")
-@Tag("jdk")
 final class TlsTest {
 
   @TempDir static Path directory;

@@ -40,7 +40,7 @@ class LauncherTest {
         """
         #!/bin/sh
         case " $* " in
-          *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
+          *' -version '*) echo 'openjdk version "25.0.1"' >&2 ;;
           *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" $JAVA_TOOL_OPTIONS >"${0%/java/bin/java}/dump" ;;
           *' io.primacy.election.node.Main '*) printf '%s\\n' "$@" >"${0%/java/bin/java}/options" ;;
         esac
@@ -82,7 +82,7 @@ class LauncherTest {
 
   @ParameterizedTest
   @Tag("slow")
-  @NeedsLinux("GNU env")
+  @NeedsLinux("the launcher forks only there")
   @CsvSource({
     "'', run, true",
     "'', exec, true",

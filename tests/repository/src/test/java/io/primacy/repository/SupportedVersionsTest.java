@@ -16,9 +16,7 @@ class SupportedVersionsTest {
 
   @Test
   void theTestedVersionsAreListedAsSupported() throws IOException {
-    String versions =
-        Files.readString(ROOT.resolve("pom.xml"))
-            + Files.readString(ROOT.resolve("integrations/spring-boot-starter/pom.xml"));
+    String versions = Files.readString(ROOT.resolve("pom.xml"));
     String list = Files.readString(ROOT.resolve("docs/reference/versions.md"));
     Map.of(
             "JDK", "maven.compiler.release>(\\d+)",

@@ -34,11 +34,7 @@ public final class KubernetesThreads implements Executor {
 
   private final ThreadFactory factory;
 
-  /*
-   * All guarded by this. A ThreadPoolExecutor is not used, because it either grows or queues.
-   * Making it do both takes a LinkedTransferQueue, which is faulty on JDK 17 (JDK-8301341) and
-   * 21.0.2 (JDK-8323659).
-   */
+  // All guarded by this. A ThreadPoolExecutor is not used, because it either grows or queues.
   private final Queue<Runnable> queue = new ArrayDeque<>();
   private int threads; // Bounded in practice by the limit on open requests.
   private int idleThreads;

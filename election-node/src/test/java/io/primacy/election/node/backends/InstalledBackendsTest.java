@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A vendor's backend, added by dropping in a folder. */
 @Tag("service")
-@Tag("jdk")
 class InstalledBackendsTest {
 
   private static final String SERVICE =

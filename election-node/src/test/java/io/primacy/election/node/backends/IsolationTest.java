@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** All backends in one process, as the build laid them out beside the node. */
 @Tag("service")
-@Tag("jdk")
 class IsolationTest {
 
   private static final Map<String, Map<String, String>> NOBODY_THERE =

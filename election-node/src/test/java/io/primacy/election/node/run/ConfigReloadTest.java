@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code run} as a process that is sent SIGHUP. */
 @Timeout(300)
 @Tag("service")
-@Tag("jdk")
 @NeedsLinux("env --default-signal")
 class ConfigReloadTest {
 

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a supervisor does when its process ends, with scripts instead of nodes. */
 @Tag("service")
-@Tag("jdk")
 @NeedsLinux("/proc")
 class SupervisorTest {
 

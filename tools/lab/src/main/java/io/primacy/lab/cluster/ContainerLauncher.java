@@ -63,7 +63,7 @@ final class ContainerLauncher implements ProcessLauncher {
           "Image "
               + image
               + " does not exist here. Build it with tests/system/containers/build-images, or pull an image with"
-              + " Java 17 on its PATH and set "
+              + " Java 25 on its PATH and set "
               + IMAGE_VARIABLE
               + " to its name.");
     }

@@ -22,8 +22,8 @@ import java.util.concurrent.FutureTask;
 
 /**
  * An HTTP client shared by all stores in this process that use the same certificates and proxy.
- * Java 17 cannot close an HTTP client; its thread exits only after the client is garbage collected.
- * Reusing a client avoids leaving threads behind.
+ * It is never closed, because another store may still use it. Its thread exits after the client is
+ * garbage collected, so reusing a client avoids leaving threads behind.
  */
 final class SharedHttpClient {
 

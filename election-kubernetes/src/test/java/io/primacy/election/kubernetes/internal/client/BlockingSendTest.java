@@ -23,14 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Requests while the common pool is blocked. The test plays the server. */
 @Isolated("All stores of the process share their threads")
-@Tag("jdk")
 final class BlockingSendTest {
 
   private static final int TIMEOUT_MILLIS = (int) Stores.PATIENCE.toMillis();

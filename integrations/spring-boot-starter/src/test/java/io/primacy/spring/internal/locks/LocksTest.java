@@ -36,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -47,7 +48,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
-// LockRegistry is generic only from Spring Integration 7, and each unlock is a step of a test.
+// Each unlock is a step of a test.
 @SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
 final class LocksTest {
 
@@ -192,16 +193,12 @@ final class LocksTest {
   }
 
   @Test
-  void theRegistryHasTheDistributedLocksOfSpringIntegration7() throws Exception {
-    String name = "org.springframework.integration.support.locks.DistributedLock";
-    assumeTrue(ClassUtils.isPresent(name, null), "needs Spring Boot 4");
+  void theRegistryHasDistributedLocks() throws Exception {
     try (Instance instance =
         Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
-      Lock lock = instance.bean(LockRegistry.class).obtain("a");
-      Class<?> type = Class.forName(name);
-      type.getMethod("lock", Duration.class).invoke(lock, ZERO);
-      assertThat(type.getMethod("tryLock", Duration.class, Duration.class).invoke(lock, ZERO, ZERO))
-          .isEqualTo(true);
+      var lock = (DistributedLock) instance.bean(LockRegistry.class).obtain("a");
+      lock.lock(ZERO);
+      assertThat(lock.tryLock(ZERO, ZERO)).isTrue();
       lock.unlock();
       assertThat(isFreeForAnotherThread(lock)).isFalse();
       lock.unlock();
