@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * One thing that users can depend on.
  *
  * <p>The first word can be a restriction: {@code required --config}, {@code abstract void close()}
- * or {@code final class}. A later version can remove a restriction, but not add one.
+ * or {@code final class}. Removing a restriction breaks no program, but adding one can.
  *
  * @param section what it belongs to, for example a class or a command
  * @param text one line
@@ -44,10 +44,6 @@ record Entry(String section, String text) implements Comparable<Entry> {
   /** The same without its restriction. */
   Entry unrestricted() {
     return new Entry(section, RESTRICTION.matcher(text).replaceFirst(""));
-  }
-
-  boolean isRestricted() {
-    return !unrestricted().equals(this);
   }
 
   /** Whether users must do something about it: implement a method, or write a setting. */

@@ -3,7 +3,7 @@ package io.primacy.lab.inventory;
 import java.util.regex.Pattern;
 
 /** The inventories, and what users lose when something in them is gone or demands more. */
-enum Inventory implements Losses {
+enum Inventory {
   API(
       "Programs that use %1$s (%2$s) no longer compile or run.",
       "Programs that use %1$s no longer compile or run.",
@@ -13,7 +13,7 @@ enum Inventory implements Losses {
     private static final Pattern CALL = Pattern.compile("(?:^|.* )(\\w+)(\\(.*?\\)).*");
 
     @Override
-    public String ofEntry(String section, String text) {
+    String ofEntry(String section, String text) {
       var call = CALL.matcher(text);
       if (!call.matches()) {
         return super.ofEntry(section, text);
@@ -30,7 +30,7 @@ enum Inventory implements Losses {
       "Scripts that run `%1$s` without '%2$s' fail. Make it optional.") {
 
     @Override
-    public String ofEntry(String section, String text) {
+    String ofEntry(String section, String text) {
       return switch (section) {
         case CommandLineOptions.COMMANDS -> ofSection("primacy " + text);
         case CommandLineOptions.EXIT_CODES ->
@@ -49,7 +49,7 @@ enum Inventory implements Losses {
       "The event '%1$s' requires '%2$s'.") {
 
     @Override
-    public String ofEntry(String section, String text) {
+    String ofEntry(String section, String text) {
       return section.equals(EventFields.EVENTS) ? ofSection(text) : super.ofEntry(section, text);
     }
   },
@@ -92,18 +92,18 @@ enum Inventory implements Losses {
     return name().toLowerCase(java.util.Locale.ROOT) + ".txt";
   }
 
-  @Override
-  public String ofEntry(String section, String text) {
+  /** An entry is gone or has changed. */
+  String ofEntry(String section, String text) {
     return entry.formatted(section, text);
   }
 
-  @Override
-  public String ofSection(String section) {
+  /** A section is gone with all of its entries. */
+  String ofSection(String section) {
     return this.section.formatted(section);
   }
 
-  @Override
-  public String ofDemand(String section, String text) {
+  /** Existing users must do something that they did not have to do. */
+  String ofDemand(String section, String text) {
     return demand.formatted(section, text);
   }
 }

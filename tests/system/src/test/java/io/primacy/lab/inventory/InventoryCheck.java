@@ -24,34 +24,26 @@ final class InventoryCheck {
   static void check(Inventory inventory, Set<Entry> build) throws IOException {
     Path file = FILES.resolve(inventory.fileName());
     Path path = ROOT.resolve(file);
-    InventoryFile listed = InventoryFile.parse(Files.exists(path) ? Files.readString(path) : "");
     String task = System.getProperty("inventory", "compare");
     switch (task) {
       case "compare" -> {}
-      case "update" -> listed = write(path, listed.update(build));
-      case "release" -> listed = write(path, listed.release(build));
-      default -> fail("-Dinventory=" + task + ": write update or release.");
+      case "update" -> Files.writeString(path, new InventoryFile(build).toString());
+      default -> fail("-Dinventory=" + task + ": write update.");
     }
+    InventoryFile listed = InventoryFile.parse(Files.readString(path));
+    List<String> differences = listed.differences(build);
+    if (differences.isEmpty()) {
+      return;
+    }
+    List<String> report = new ArrayList<>(List.of("This build differs from " + file + ":"));
+    differences.forEach(each -> report.add("  " + each));
     List<String> losses = listed.losses(build, inventory);
-    List<String> unlisted = listed.unlisted(build);
-    List<String> report = new ArrayList<>();
     if (!losses.isEmpty()) {
-      report.add("This build breaks what users depend on, according to " + file + ":");
+      report.add("This breaks what users depend on:");
       losses.forEach(loss -> report.add("  " + loss));
-      report.add("Restore it. CONTRIBUTING.md describes deliberate corrections.");
+      report.add("Restore it, or write the upgrade step into CHANGELOG.md. See CONTRIBUTING.md.");
     }
-    if (!unlisted.isEmpty()) {
-      report.add("This build differs from " + file + ":");
-      unlisted.forEach(each -> report.add("  " + each));
-      report.add("To accept this, run " + COMMAND);
-    }
-    if (!report.isEmpty()) {
-      fail(String.join("\n", report));
-    }
-  }
-
-  private static InventoryFile write(Path path, InventoryFile content) throws IOException {
-    Files.writeString(path, content.toString());
-    return content;
+    report.add("To accept the differences, run " + COMMAND);
+    fail(String.join("\n", report));
   }
 }
