@@ -9,6 +9,7 @@ import io.primacy.election.internal.Release;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
+import io.primacy.election.node.config.SecretVariables;
 import io.primacy.election.node.config.StopMode;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.EventPrinter;
@@ -31,7 +32,6 @@ import io.primacy.election.node.supervise.SecurityProperties;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.spi.Excerpt;
-import io.primacy.election.spi.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -42,6 +42,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -170,8 +171,7 @@ final class RunCommands {
         paramLabel = "MODE",
         description =
             "How a stop treats the program's pipelines: in-order lets their later stages finish, and"
-                + " together aborts them. Default: primacy.exec.stop-mode, or else together with"
-                + " --once and in-order without.")
+                + " together aborts them. Default: primacy.exec.stop-mode, or else together.")
     private @Nullable String stopMode;
 
     @Mixin private final OnceArguments onceArguments = new OnceArguments();
@@ -210,7 +210,13 @@ final class RunCommands {
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());
       }
-      return isSupervisor ? supervise(node, once, events) : runNode(node, once, events);
+      return isSupervisor ? supervise(node, once, events) : runNode(withSecretVariables(node), once, events);
+    }
+
+    private NodeConfig withSecretVariables(NodeConfig node) {
+      Set<String> names =
+          SecretVariables.of(node, System.getenv(), other -> store.readNode(election, other));
+      return node.with(node.elections(), node.exec().withSecretVariables(names));
     }
 
     private static StopMode parseStopMode(String text) {
@@ -224,10 +230,6 @@ final class RunCommands {
 
     private int supervise(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
-      String url = System.getenv().getOrDefault("PRIMACY_URL", "");
-      if (!node.exec().passSecrets() && !Secrets.redactValue(url).equals(url)) {
-        events.accept(ProgramEvents.inheritsPassword());
-      }
       ProcessGroup group;
       try {
         group = ProcessGroup.create(node.elections().node());

@@ -44,6 +44,7 @@ class ExecOnceTest {
 
   @Test
   void aShortJobRunsOnOneOfSeveralHostsInSilence() throws Exception {
+    url = server.url(); // A withheld password would be reported.
     String options = "short --no-wait --quiet --min-hold 2s";
     String job = "echo $PRIMACY_NODE >>ran";
     Process slow = exec(Commands.process(SlowStart.class), options, job);
@@ -78,7 +79,7 @@ class ExecOnceTest {
     Answer skipped = Commands.answerOf(exec("held --no-wait -E 9", "exit 1"));
     assertThat(skipped.code()).as(skipped.err()).isEqualTo(9);
     assertThat(skipped.err())
-        .contains("skips this run", "PRIMACY_URL contains a password")
+        .contains("skips this run")
         .doesNotContain("Lantern77");
     Answer late = Commands.answerOf(exec("held --timeout 8 --quiet", "exit 1"));
     assertThat(late.code()).as(late.err()).isEqualTo(75);
@@ -88,8 +89,8 @@ class ExecOnceTest {
     Answer next =
         Commands.answerOf(exec("held --no-wait --quiet", "echo \"$PRIMACY_URL\"; exit 7"));
     assertThat(next.code()).as(next.err()).isEqualTo(7);
-    assertThat(next.out().strip()).isEqualTo(url);
-    assertThat(next.err()).contains("exit code 7");
+    assertThat(next.out().strip()).isEqualTo(server.url());
+    assertThat(next.err()).contains("exit code 7", "held: PRIMACY_URL.").doesNotContain("Lantern77");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -67,12 +68,7 @@ class ExecScriptsTest {
         "exec > >(archive); service",
         "exec > >(archive); seq 1000; idle",
         "exec > >(archive); trap exit TERM; service & wait",
-        "service | archive",
-        "service | tee >(archive) >/dev/null",
-        "echo password | service | archive",
         "mkfifo fifo; archive <fifo & exec >fifo; seq 1000; idle",
-        "mkfifo fifo; archive fifo & exec >fifo; service",
-        "mkfifo fifo; (trap 'head -1000 >archive; exit' TERM; idle) <>fifo & exec >fifo; service",
         "seq 1000 >lines; trap 'archive lines & exit 0' TERM; idle"
       })
   void aStopDeliversAllOutput(String script) throws Exception {
@@ -82,6 +78,33 @@ class ExecScriptsTest {
 
     assertThat(exitCode(node)).isZero();
     assertArchived();
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "service | archive",
+        "service | tee >(archive) >/dev/null",
+        "echo password | service | archive",
+        "mkfifo fifo; archive fifo & exec >fifo; service",
+        "mkfifo fifo; (trap 'head -1000 >archive; exit' TERM; idle) <>fifo & exec >fifo; service"
+      })
+  void aStopInOrderLetsAPipelineFinish(String script) throws Exception {
+    settings += ", exec.stop-mode = in-order";
+    aStopDeliversAllOutput(script);
+  }
+
+  @Test
+  void aVariableThatFilledThePasswordIsWithheldAndNamed() throws Exception {
+    settings += ", election.postgres.password = ${STORE_PASSWORD}";
+    Process node = exec("n1", "echo \"[$STORE_PASSWORD] [$OWN_PASSWORD]\"", "--once", "--quiet");
+
+    assertThat(exitCode(node)).isZero();
+    assertThat(directory.resolve("n1.log"))
+        .content()
+        .contains("[] [Meadow12]", "ledger: STORE_PASSWORD.")
+        .doesNotContain("Lantern77");
   }
 
   @Test
@@ -111,7 +134,7 @@ class ExecScriptsTest {
         "sleep 600 | service >archive"
       })
   void theDrainLimitIsSharedBetweenAServiceAndItsPipeline(String script) throws Exception {
-    settings = "election.timing.drain-limit = 20s";
+    settings = "election.timing.drain-limit = 20s, exec.stop-mode = in-order";
     aStopDeliversAllOutput(script);
   }
 
@@ -124,7 +147,6 @@ class ExecScriptsTest {
 
     assertThat(exitCode(node)).isEqualTo(143);
     assertArchived();
-    assertThat(directory.resolve("n1.log")).content().containsOnlyOnce("primacy.exec.stop-mode");
   }
 
   @Test
@@ -212,15 +234,16 @@ class ExecScriptsTest {
             }
             """
                 .formatted(node, namespace, server.url(), settings));
-    Process process =
+    ProcessBuilder builder =
         Commands.process()
             .arguments("exec", "ledger", "--config", config.toString())
             .arguments(options)
             .arguments("--", "bash", "-c", "cd " + directory + "; " + FUNCTIONS + script)
             .toProcessBuilder()
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(node + ".log").toFile())
-            .start();
+            .redirectOutput(directory.resolve(node + ".log").toFile());
+    builder.environment().putAll(Map.of("STORE_PASSWORD", "Lantern77", "OWN_PASSWORD", "Meadow12"));
+    Process process = builder.start();
     started.add(process);
     return process;
   }

@@ -7,13 +7,13 @@ public enum StopMode {
 
   /**
    * Stops a shell pipeline from the front, so that later stages can finish processing their input.
-   * This suits a service.
+   * This suits a service whose log is compressed.
    */
   IN_ORDER,
 
   /**
    * Stops all stages of a shell pipeline at once, so that none mistakes the stop for the normal end
-   * of its input. This suits a job.
+   * of its input. This is the default.
    */
   TOGETHER;
 

@@ -4,7 +4,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.node.config.StopMode;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.run.NodeCommand;
 import java.time.Duration;
@@ -49,11 +48,6 @@ final class OncePolicy implements RunPolicy {
     this.backoff = backoff;
     this.events = events;
     this.closeNode = closeNode;
-  }
-
-  @Override
-  public StopMode defaultStopMode() {
-    return StopMode.TOGETHER;
   }
 
   @Override

@@ -53,18 +53,6 @@ public final class ProgramEvents {
         .with("limitMillis", drainLimitMillis);
   }
 
-  /** The stop mode {@code in-order} leaves the later stages of a pipeline running. */
-  static NodeEvent pipelineFinishing(String election, long token) {
-    return NodeEvent.of(
-            "program-pipeline-finishing",
-            "lets the later stages of a pipeline of "
-                + election
-                + " finish with the input that they have. To abort them instead, set"
-                + " primacy.exec.stop-mode = together")
-        .with("election", election)
-        .with("token", token);
-  }
-
   /**
    * The stop mode {@code together} aborts the remaining processes of a program that exited with 0,
    * so the exit code does not show that work was cut off.
@@ -114,11 +102,18 @@ public final class ProgramEvents {
         .with("reason", reason);
   }
 
-  /** The program inherits a URL with a password. */
-  public static NodeEvent inheritsPassword() {
+  /** The program does not get the secrets in these variables. */
+  static NodeEvent secretsWithheld(String election, String variables) {
     return NodeEvent.of(
-        "program-inherits-password",
-        "WARNING: PRIMACY_URL contains a password, and the program inherits it. Move the password to PRIMACY_PASSWORD, or set primacy.exec.pass-secrets = true if the program needs it");
+            "program-secrets-withheld",
+            "withholds the store's secrets from the program of "
+                + election
+                + ": "
+                + variables
+                + ". If the program needs them, give it variables of its own, or set"
+                + " primacy.exec.pass-secrets = true")
+        .with("election", election)
+        .with("variables", variables);
   }
 
   /** The program is killed. */

@@ -6,7 +6,7 @@ import io.primacy.election.node.console.NodeEvents;
 import java.util.function.Supplier;
 
 /**
- * The event filter of {@code exec --once --quiet}. It forwards only the events that explain a
+ * The event filter of {@code exec --once --quiet}. It forwards only the events that can explain a
  * failed run, because cron mails all output.
  */
 public record QuietEvents(EventSink target, OnceOptions options) implements EventSink {
@@ -27,7 +27,7 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
       case "check-failed" -> !NodeEvents.isCheckPending(event);
       case "program-stopping",
           "program-pipeline-aborted",
-          "program-pipeline-finishing",
+          "program-secrets-withheld",
           "program-killed",
           "program-killed-by-supervisor",
           "program-stop-command-skipped",

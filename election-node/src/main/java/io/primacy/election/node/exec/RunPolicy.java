@@ -4,7 +4,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.node.config.StopMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,8 +15,6 @@ import java.util.concurrent.ExecutionException;
  * thread-safe.
  */
 interface RunPolicy {
-
-  StopMode defaultStopMode();
 
   /** Returns whether the node waits for child processes that outlive the program's main process. */
   boolean waitsForChildren();

@@ -3,7 +3,6 @@ package io.primacy.election.node.exec;
 import io.primacy.election.Candidacy;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.node.config.StopMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,11 +24,6 @@ final class ServicePolicy implements RunPolicy {
 
   ServicePolicy(RestartBackoff backoff) {
     this.backoff = backoff;
-  }
-
-  @Override
-  public StopMode defaultStopMode() {
-    return StopMode.IN_ORDER;
   }
 
   @Override

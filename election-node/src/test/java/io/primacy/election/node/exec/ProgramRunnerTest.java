@@ -193,7 +193,7 @@ class ProgramRunnerTest {
     stopOnceStarted(once(bash(script), new CountDownLatch(1)));
 
     assertThat(directory.resolve("backup")).doesNotExist();
-    assertThat(kinds()).doesNotContain("program-killed", "program-pipeline-finishing");
+    assertThat(kinds()).doesNotContain("program-killed");
   }
 
   @ParameterizedTest
@@ -218,14 +218,13 @@ class ProgramRunnerTest {
 
   @ParameterizedTest
   @Tag("slow")
-  @CsvSource({"'', true", "exec.stop-mode = together, false"})
+  @CsvSource({"'', false", "exec.stop-mode = in-order, true"})
   void theStopModeDecidesWhetherThePipelineOfAServiceFinishes(String mode, boolean finishes)
       throws Exception {
     settings = mode;
     stopOnceStarted(runner(bash("dump | upload")));
 
     assertEquals(finishes, Files.exists(directory.resolve("backup")));
-    assertThat(kinds()).filteredOn("program-pipeline-finishing"::equals).hasSize(finishes ? 1 : 0);
   }
 
   @ParameterizedTest
