@@ -1,96 +1,104 @@
 package io.primacy.spring.internal.jobs;
 
-import io.primacy.spring.internal.jobs.JobSchedule.Cron;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.zone.ZoneRules;
 import java.util.Optional;
-import java.util.TimeZone;
-import java.util.stream.Stream;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.env.Environment;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
+import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.CronTrigger;
 
 /**
- * Finds cron times that a daylight saving change skips or repeats. Spring would silently skip such
- * a job, or run it twice.
+ * The due times of a cron expression in a zone whose clocks change. Spring would skip a job at
+ * 02:30 when the clocks jump from 02:00 to 03:00, and run it twice when they go back.
+ *
+ * <p>Here, a skipped time is due at the jump, and a repeated time only when it first comes. The
+ * exception is an <i>hourly</i> time, which the expression also matches an hour earlier and an hour
+ * later. Such a job keeps its interval, as in Spring.
  */
-final class DaylightSaving {
+record DaylightSaving(CronExpression cron, ZoneId zone) {
 
-  private static final Duration LOOK_AHEAD = Duration.ofDays(366);
-
-  private DaylightSaving() {}
-
-  /**
-   * Returns the warning for one of a method's schedules. A trigger does not expose its time zone,
-   * so this tries the zones of the annotations and of the scheduler until one gives the same times.
-   */
-  static Optional<String> warning(Cron cron, Method method, Environment properties, Instant now) {
-    String expression = cron.trigger().getExpression();
-    Stream<ZoneId> annotated =
-        AnnotatedElementUtils.getMergedRepeatableAnnotations(
-                method, Scheduled.class, Schedules.class)
-            .stream()
-            .map(schedule -> properties.resolvePlaceholders(schedule.zone()))
-            .filter(zone -> !zone.isBlank())
-            .map(zone -> TimeZone.getTimeZone(zone).toZoneId());
-    return Stream.concat(annotated, Stream.of(cron.zone()))
-        .filter(zone -> Cron.of(new CronTrigger(expression, zone), zone).id().equals(cron.id()))
-        .findFirst()
-        .flatMap(zone -> warning(CronExpression.parse(expression), zone, now));
-  }
+  /** No change of the clocks repeats more time than this. */
+  private static final Duration LONGEST_SHIFT = Duration.ofDays(1);
 
   /**
-   * Describes the runs that are skipped or repeated within the next year; empty if there are none.
+   * Returns the times of a trigger; empty if its zone is a fixed offset, or if it is an
+   * application's subclass, which may have times of its own.
+   *
+   * @param schedulerZone applies if the trigger has no zone
    */
-  static Optional<String> warning(CronExpression cron, ZoneId zone, Instant now) {
-    List<String> effects = new ArrayList<>();
-    for (ZoneOffsetTransition change = zone.getRules().nextTransition(now);
-        change != null && change.getInstant().isBefore(now.plus(LOOK_AHEAD));
-        change = zone.getRules().nextTransition(change.getInstant())) {
-      effect(cron, zone, change).ifPresent(effects::add);
-    }
-    return effects.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "It "
-                + String.join(" and ", effects)
-                + ", because the clocks change in "
-                + zone
-                + ". Choose another time of day, or set zone = \"UTC\" in @Scheduled.");
-  }
-
-  /** Describes the run that one clock change skips or repeats; empty if there is none. */
-  private static Optional<String> effect(
-      CronExpression cron, ZoneId zone, ZoneOffsetTransition change) {
-    Duration shift = change.getDuration().abs();
-    LocalDateTime from = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
-    LocalDateTime time = cron.next(from.minusSeconds(1));
-    if (time == null || !time.isBefore(from.plus(shift))) {
+  static Optional<DaylightSaving> of(CronTrigger trigger, ZoneId schedulerZone) {
+    if (trigger.getClass().getNestHost() != CronTrigger.class) {
       return Optional.empty();
     }
-    if (matches(cron, time.minusHours(1)) && matches(cron, time.plusHours(1))) {
-      return Optional.empty(); // An hourly job keeps its interval.
-    }
-    if (change.isGap()) {
-      return Optional.of("will not run at " + time);
-    }
-    ZonedDateTime second = time.atZone(zone).withLaterOffsetAtOverlap();
-    return second.equals(cron.next(second.minusSeconds(1)))
-        ? Optional.of("will run twice at " + time)
-        : Optional.empty();
+    // A trigger does not expose its zone, but equals compares it.
+    String expression = trigger.getExpression();
+    Optional<ZoneId> zone =
+        trigger.equals(new CronTrigger(expression))
+            ? Optional.of(schedulerZone)
+            : ZoneId.getAvailableZoneIds().stream()
+                .map(ZoneId::of)
+                .filter(each -> trigger.equals(new CronTrigger(expression, each)))
+                .findAny();
+    return zone.filter(each -> !each.getRules().isFixedOffset())
+        .map(each -> new DaylightSaving(CronExpression.parse(expression), each));
   }
 
-  private static boolean matches(CronExpression cron, LocalDateTime time) {
+  /** Returns the first due time after the given one, or null if there is none. */
+  @Nullable Instant next(Instant after) {
+    Instant first = nextFirstOccurrence(after);
+    if (first == null) {
+      return null;
+    }
+    ZoneRules rules = zone.getRules();
+    for (ZoneOffsetTransition change = rules.nextTransition(after.minus(LONGEST_SHIFT));
+        change != null && change.getInstant().isBefore(first);
+        change = rules.nextTransition(change.getInstant())) {
+      Instant repeated = change.isOverlap() ? nextRepetition(change, after) : null;
+      if (repeated != null) {
+        return repeated;
+      }
+    }
+    return first;
+  }
+
+  private @Nullable Instant nextFirstOccurrence(Instant after) {
+    for (LocalDateTime time = cron.next(LocalDateTime.ofInstant(after, zone));
+        time != null;
+        time = cron.next(time)) {
+      ZoneOffsetTransition change = zone.getRules().getTransition(time);
+      if (change == null || change.isOverlap()) {
+        Instant due = time.atZone(zone).toInstant(); // Takes the first of two occurrences.
+        if (due.isAfter(after)) {
+          return due;
+        }
+      } else if (!isHourly(time)) {
+        return change.getInstant();
+      }
+    }
+    return null;
+  }
+
+  /** Returns the next hourly time among those that come again after the clocks have gone back. */
+  private @Nullable Instant nextRepetition(ZoneOffsetTransition change, Instant after) {
+    LocalDateTime from =
+        after.isBefore(change.getInstant())
+            ? change.getDateTimeAfter().minusNanos(1)
+            : LocalDateTime.ofInstant(after, change.getOffsetAfter());
+    LocalDateTime time = cron.next(from);
+    return time != null && time.isBefore(change.getDateTimeBefore()) && isHourly(time)
+        ? time.toInstant(change.getOffsetAfter())
+        : null;
+  }
+
+  private boolean isHourly(LocalDateTime time) {
+    return matches(time.minusHours(1)) && matches(time.plusHours(1));
+  }
+
+  private boolean matches(LocalDateTime time) {
     return time.equals(cron.next(time.minusSeconds(1)));
   }
 }

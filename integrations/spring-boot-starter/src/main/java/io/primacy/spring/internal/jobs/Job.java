@@ -133,12 +133,12 @@ final class Job {
     lastNotices = decision.notices();
     decision.notices().stream()
         .filter(notice -> !logged.contains(notice))
-        .forEach(notice -> log(name, host, notice));
+        .forEach(this::log);
     if (lastRun == null) {
       rules
           .explainSkipAtStart(moment, decision)
           .filter(notice -> !hasReportedSkip.getAndSet(true))
-          .ifPresent(notice -> log(name, host, notice));
+          .ifPresent(this::log);
     }
   }
 
@@ -186,7 +186,7 @@ final class Job {
     failure = null;
     lastWritten = Optional.of(new Memory(leadership.token().value(), next));
     lastNotices = decision.notices();
-    decision.notices().forEach(notice -> log(name, host, notice));
+    decision.notices().forEach(this::log);
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
       lastRun = run;
@@ -302,7 +302,7 @@ final class Job {
     failure = new Failure(leadership, time.nanoTime());
   }
 
-  static void log(String name, JobHost host, JobRules.Notice notice) {
+  private void log(JobRules.Notice notice) {
     LOG.log(
         notice.warning() ? Level.WARNING : Level.INFO,
         "Job {0} of {1}: {2}",

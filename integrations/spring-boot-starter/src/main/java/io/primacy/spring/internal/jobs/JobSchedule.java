@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
@@ -98,8 +99,9 @@ public sealed interface JobSchedule {
    * A cron schedule.
    *
    * @param zone the scheduler's time zone, which applies if the trigger has none
+   * @param local replaces the trigger's own times, if the clocks of its zone change
    */
-  record Cron(CronTrigger trigger, ZoneId zone, String id) implements JobSchedule {
+  record Cron(CronTrigger trigger, ZoneId zone, Optional<DaylightSaving> local, String id) implements JobSchedule {
 
     /**
      * Creates a schedule and derives its id. A trigger does not expose its time zone, so the id
@@ -107,13 +109,14 @@ public sealed interface JobSchedule {
      * of up to 150 jobs would not fit into the record.
      */
     static Cron of(CronTrigger trigger, ZoneId zone) {
-      Cron times = new Cron(trigger, zone, "");
+      Cron times = new Cron(trigger, zone, Optional.empty(), "");
       String text =
           trigger.getExpression()
               + Stream.of("2020-01-01T00:00:00Z", "2020-07-01T00:00:00Z")
                   .map(time -> times.next(Instant.parse(time).toEpochMilli()))
                   .toList();
-      return new Cron(trigger, zone, "cron-" + HexFormat.of().toHexDigits(text.hashCode()));
+      String id = "cron-" + HexFormat.of().toHexDigits(text.hashCode());
+      return new Cron(trigger, zone, DaylightSaving.of(trigger, zone), id);
     }
 
     @Override
@@ -122,7 +125,7 @@ public sealed interface JobSchedule {
       SimpleTriggerContext context = new SimpleTriggerContext(Clock.fixed(after, zone));
       context.update(after, after, after);
       try {
-        Instant next = trigger.nextExecution(context);
+        Instant next = local.isPresent() ? local.get().next(after) : trigger.nextExecution(context);
         return next == null ? NEVER : next.toEpochMilli();
       } catch (DateTimeException | ArithmeticException e) {
         return NEVER; // Beyond the last year that Java knows.

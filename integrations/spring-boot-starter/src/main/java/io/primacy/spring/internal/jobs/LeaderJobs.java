@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -56,14 +55,13 @@ public final class LeaderJobs
 
   private final JobElections elections;
   private final TaskOwners owners;
-  private final Environment properties;
+  private final KeepAlive keepAlive = new KeepAlive();
   private final Map<JobRunner, JobNames> names = new ConcurrentHashMap<>();
   private final JobAttributes attributes = new JobAttributes();
   // Used if a configurer has removed the scheduler.
   private @Nullable ThreadPoolTaskScheduler fallbackScheduler;
 
-  public LeaderJobs(JobElections elections, TaskOwners owners, Environment properties) {
-    this.properties = properties;
+  public LeaderJobs(JobElections elections, TaskOwners owners) {
     this.elections = elections;
     this.owners = owners;
   }
@@ -115,6 +113,7 @@ public final class LeaderJobs
 
   @Override
   public void destroy() {
+    keepAlive.close();
     if (fallbackScheduler != null) {
       fallbackScheduler.destroy();
     }
@@ -206,7 +205,9 @@ public final class LeaderJobs
       boolean isNeverDue =
           trigger instanceof CronTrigger cron
               && Cron.of(cron, ZoneOffset.UTC).next(0) == JobSchedule.NEVER;
-      return target.schedule(isNeverDue ? task : onLeader(task), trigger);
+      return isNeverDue
+          ? target.schedule(task, trigger)
+          : this.<@Nullable ScheduledFuture<?>>onLeader(task, code -> target.schedule(code, trigger));
     }
 
     @Override
@@ -226,7 +227,7 @@ public final class LeaderJobs
               + " recurring schedule.");
       LeaderOnly annotation = method.annotation();
       return new OneTimeRun(
-              SpringTask.on(target, task),
+              takeOver(task),
               period,
               elections.methods(annotation.value()),
               elections.jobs(annotation)::postpone)
@@ -236,25 +237,25 @@ public final class LeaderJobs
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
       return asJob(task, Kind.RATE, period, initialDelayUntil(start))
-          .orElseGet(() -> target.scheduleAtFixedRate(onLeader(task), start, period));
+          .orElseGet(() -> onLeader(task, code -> target.scheduleAtFixedRate(code, start, period)));
     }
 
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
       return asJob(task, Kind.RATE, period, Duration.ZERO)
-          .orElseGet(() -> target.scheduleAtFixedRate(onLeader(task), period));
+          .orElseGet(() -> onLeader(task, code -> target.scheduleAtFixedRate(code, period)));
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
       return asJob(task, Kind.DELAY, delay, initialDelayUntil(start))
-          .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), start, delay));
+          .orElseGet(() -> onLeader(task, code -> target.scheduleWithFixedDelay(code, start, delay)));
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
       return asJob(task, Kind.DELAY, delay, Duration.ZERO)
-          .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), delay));
+          .orElseGet(() -> onLeader(task, code -> target.scheduleWithFixedDelay(code, delay)));
     }
 
     private Duration initialDelayUntil(Instant start) {
@@ -300,7 +301,7 @@ public final class LeaderJobs
         return Optional.empty();
       }
       LeaderOnly annotation = method.annotation();
-      SpringTask scheduled = SpringTask.on(target, task);
+      SpringTask scheduled = takeOver(task);
       JobRules rules =
           new JobRules(
               schedule.apply(scheduled.clock()),
@@ -308,29 +309,32 @@ public final class LeaderJobs
               annotation.repeatUnfinished());
       TaskHandle handle = elections.jobs(annotation).add(name.get(), rules, scheduled);
       handle.whenDone(() -> names(method).release(name.get()));
-      if (rules.schedule() instanceof Cron cron) {
-        DaylightSaving.warning(cron, method.method(), properties, scheduled.clock().instant())
-            .ifPresent(text ->
-                Job.log(
-                    name.get(),
-                    elections.jobs(annotation),
-                    new JobRules.Notice(/* warning= */ true, text)));
-      }
       return Optional.of(handle);
     }
 
-    /** Wraps the task of a {@link LeaderOnly} method so that a standby skips it. */
-    private Runnable onLeader(Runnable task) {
+    private SpringTask takeOver(Runnable task) {
+      keepAlive.add(task, target);
+      return SpringTask.on(target, task);
+    }
+
+    /**
+     * Leaves a task on Spring's schedule. If it belongs to a {@link LeaderOnly} method, a standby
+     * skips it, and its runs do not overlap.
+     */
+    private <F extends @Nullable ScheduledFuture<?>> F onLeader(
+        Runnable task, Function<Runnable, F> schedule) {
       LeaderOnlyMethod method = owners.of(task).orElse(null);
       if (method == null) {
-        return task;
+        return schedule.apply(task);
       }
       attributes.warnNotRecorded(
           method,
           "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
               + " minute between them. Remove that, or change the schedule.");
       LeaderMethods methods = elections.methods(method.annotation().value());
-      return SpringTask.wrapAs(task, () -> methods.runScheduled(task, leadership -> task.run()));
+      Runnable guarded = SpringTask.wrapAs(task, () -> methods.runScheduled(task, leadership -> task.run()));
+      keepAlive.add(task, target);
+      return new SerialRuns(target, guarded).schedule(schedule);
     }
   }
 

@@ -19,8 +19,7 @@ import org.springframework.scheduling.TriggerContext;
  *
  * @param method calls the method, with Spring's metrics and tracing
  * @param clock the clock of the task's scheduler
- * @param placeholder a dummy task in the scheduler. It makes the scheduler start its thread, which
- *     keeps an application without a web server alive.
+ * @param placeholder a dummy task in the scheduler. It reveals the clock.
  */
 record SpringTask(
     TaskScheduler scheduler, Runnable method, Clock clock, @Nullable Future<?> placeholder) {

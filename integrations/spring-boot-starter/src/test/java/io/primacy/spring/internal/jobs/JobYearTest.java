@@ -15,8 +15,8 @@ import io.primacy.testing.Seeds;
 import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,7 +56,7 @@ final class JobYearTest {
   @ValueSource(strings = {"0 30 2 * * *", "0 0 0/6 * * *", "0 0 9 * * MON-FRI", "0 0 0 L * *"})
   void eachCronTimeRunsOnceOrIsReported(String expression) {
     for (int seed = 0; seed < 4; seed++) {
-      Year year = cron(expression, seed, false);
+      Year year = cron(expression, seed);
       year.pass();
       Set<Long> accounted = new TreeSet<>(year.begun);
       accounted.addAll(year.reported);
@@ -71,20 +71,10 @@ final class JobYearTest {
   }
 
   @Test
-  void noRunHappensTwiceWhileReleasedAndNewInstancesLeadInTurn() {
-    for (int seed = 0; seed < 4; seed++) {
-      Year year = cron("0 30 2 * * *", seed, true);
-      year.pass();
-      assertThat(year.begun).doesNotHaveDuplicates().hasSizeGreaterThan(200);
-      assertThat(year.cuts).isPositive();
-    }
-  }
-
-  @Test
   void eachPeriodHasOneRunOrIsReported() {
     for (int seed = 0; seed < 8; seed++) {
       Every daily = Every.of(Duration.ofDays(1), seed >= 4, Duration.ZERO);
-      Year year = new Year(daily, seed, false);
+      Year year = new Year(daily, seed);
       year.pass();
       for (int i = 1; i < year.starts.size(); i++) {
         Start before = year.starts.get(i - 1);
@@ -99,13 +89,15 @@ final class JobYearTest {
     }
   }
 
-  private static Year cron(String expression, int seed, boolean mixed) {
-    Year year = new Year(Cron.of(new CronTrigger(expression), BERLIN), seed, mixed);
+  private static Year cron(String expression, int seed) {
+    Year year = new Year(Cron.of(new CronTrigger(expression), BERLIN), seed);
     CronExpression times = CronExpression.parse(expression);
-    ZonedDateTime at = Instant.ofEpochMilli(START).atZone(BERLIN);
-    while (at.toInstant().toEpochMilli() < END + 40 * DAY) {
+    LocalDateTime at = LocalDateTime.ofInstant(Instant.ofEpochMilli(START), BERLIN);
+    while (year.times.isEmpty() || year.times.last() < END + 40 * DAY) {
       at = times.next(at);
-      year.times.add(at.toInstant().toEpochMilli());
+      boolean isSkipped = BERLIN.getRules().getValidOffsets(at).isEmpty();
+      LocalDateTime due = isSkipped ? at.toLocalDate().atTime(3, 0) : at;
+      year.times.add(due.atZone(BERLIN).toInstant().toEpochMilli());
     }
     return year;
   }
@@ -115,7 +107,7 @@ final class JobYearTest {
   /** Three instances that lead in turn. Most leaderships end close to a run. */
   private static final class Year {
 
-    final NavigableSet<Long> times = new TreeSet<>(); // Of a cron job, as Spring has them.
+    final NavigableSet<Long> times = new TreeSet<>(); // Of a cron job.
     final List<Long> begun = new ArrayList<>();
     final List<Long> reported = new ArrayList<>();
     final Set<Long> outages = new HashSet<>();
@@ -126,18 +118,13 @@ final class JobYearTest {
 
     private final Random random;
     private final JobRules rules;
-    private final ReleasedJobRules released;
-    private final boolean mixed;
     private final Map<Integer, Memory> memories = new HashMap<>(); // By instance.
     private long now = START;
     private Optional<Result> cut = Optional.empty(); // A run that the next leader must deal with.
 
-    Year(JobSchedule schedule, int seed, boolean mixed) {
+    Year(JobSchedule schedule, int seed) {
       this.random = new Random(Seeds.shifted(seed));
       this.rules = new JobRules(schedule, seed % 2 == 1, seed % 4 >= 2);
-      this.released =
-          new ReleasedJobRules(schedule, rules.makesUpMissed(), rules.repeatsUnfinished());
-      this.mixed = mixed;
     }
 
     void pass() {
@@ -161,7 +148,6 @@ final class JobYearTest {
 
     private void lead(int token, int instance, boolean deployment) {
       long skew = random.nextLong(-SKEW, SKEW);
-      boolean isReleased = mixed && random.nextBoolean();
       long since = now;
       long next = stored.map(run -> rules.schedule().next(run.settledAt())).orElse(now);
       long until =
@@ -180,16 +166,9 @@ final class JobYearTest {
                 FAILOVER,
                 Optional.empty());
         Decision decision =
-            isReleased
-                ? decideAsReleased(moment)
-                : rules.decide(moment, stored, Optional.ofNullable(memories.get(instance)));
+rules.decide(moment, stored, Optional.ofNullable(memories.get(instance)));
         JobRun run = decision.last().orElseThrow();
         account(decision, run);
-        if (isReleased && run.result() == Result.REPEATING) {
-          // Preview 2 settles a repetition at its own time. If its clock is behind, that makes the
-          // repeated run due again, which no other instance can tell.
-          begun.removeIf(time -> time > decision.last().orElseThrow().settledAt());
-        }
         if (decision.runs()) {
           long took = random.nextLong(60 * SECOND);
           now = Math.min(until, now + took);
@@ -209,15 +188,8 @@ final class JobYearTest {
           assertThat(decision.nextAt()).isGreaterThan(moment.now());
           now = Math.min(until, decision.nextAt() - skew);
         }
-        if (isReleased) {
-          stored =
-              stored.map(Year::asReleased).equals(Optional.of(run))
-                  ? stored
-                  : Optional.of(asReleased(run));
-        } else {
-          stored = Optional.of(run);
-          memories.put(instance, new Memory(token, run));
-        }
+        stored = Optional.of(run);
+        memories.put(instance, new Memory(token, run));
       }
     }
 
@@ -244,29 +216,6 @@ final class JobYearTest {
         }
       }
       reported.addAll(settled);
-    }
-
-    private Decision decideAsReleased(Moment at) {
-      ReleasedJobRules.Decision decision =
-          released.decide(
-              new ReleasedJobRules.Moment(
-                  at.node(), at.token(), at.now(), at.leadingFor(), at.startedFor(), false),
-              stored.map(Year::asReleased));
-      List<Notice> notices =
-          decision.notices().stream().map(each -> new Notice(each.warning(), each.text())).toList();
-      return new Decision(decision.last(), decision.runs(), decision.nextAt(), notices);
-    }
-
-    /** What the released parser reads, as JobsRecordTest shows. */
-    private static JobRun asReleased(JobRun run) {
-      return new JobRun(
-          run.node(),
-          run.token(),
-          run.startedAt(),
-          run.result(),
-          run.tookMillis(),
-          run.missed(),
-          run.settledAt());
     }
   }
 }

@@ -26,6 +26,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -515,10 +516,12 @@ public final class LeaderJobsTest {
   }
 
   @Component("nightly")
-  static class Nightly {
-    @Scheduled(cron = "0 30 2 * * *", zone = "${night.zone:Europe/Zurich}")
+  static class Nightly extends Runs {
+    @Scheduled(cron = "0 30 2 * * *", zone = "Europe/Zurich")
     @LeaderOnly
-    void run() {}
+    void run() {
+      add();
+    }
   }
 
   @Configuration
@@ -527,9 +530,17 @@ public final class LeaderJobsTest {
 
   @Test
   @Tag("slow")
-  void aTimeThatTheClocksSkipIsReportedAtTheStart(CapturedOutput output) {
-    Instance.start(store, "n1", WithNightly.class).close();
-    assertThat(output).contains("Job nightly.run of payments: It will", "in Europe/Zurich");
+  void aTimeThatTheClocksSkipRunsWhenTheyJump() {
+    Instant jump = Instant.parse("2021-03-28T01:00:00Z");
+    store.machine("n1").stepWallClock(Duration.between(Instant.now(), jump).minusHours(1));
+    try (Instance instance = Instance.start(store, "n1", WithNightly.class)) {
+      await("the record").until(() -> recorded(instance).containsKey("nightly.run"));
+      assertEquals(jump.toEpochMilli(), recorded(instance).get("nightly.run").nextAt());
+
+      store.machine("n1").stepWallClock(Duration.ofHours(1));
+
+      await("the run").until(() -> instance.bean(Nightly.class).count() == 1);
+    }
   }
 
   static class Unnamed {
