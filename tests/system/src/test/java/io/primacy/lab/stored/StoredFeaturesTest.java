@@ -38,10 +38,10 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * This build continues the locks, moves, recoveries and notes of a released version that was
@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("service")
 class StoredFeaturesTest {
 
-  static final List<String> RELEASES = List.of("preview-3", "preview-4");
+  static final List<String> RELEASES = List.of("preview-3", "preview-4", "preview-14");
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Actor OPERATOR = new Actor("operator", "upgraded");
@@ -160,16 +160,18 @@ class StoredFeaturesTest {
     }
   }
 
-  @Test
-  void tokensStayAboveARaiseOfPostgres() throws Exception {
-    long token = restore("preview-4", "raised");
+  @ParameterizedTest
+  @ValueSource(strings = {"preview-4", "preview-14"})
+  void tokensStayAboveARaiseOfPostgres(String release) throws Exception {
+    long token = restore(release, "raised");
 
     assertContinuesARaise(postgres.dataSource(), "primacy.record", store("demo"), token);
   }
 
-  @Test
-  void tokensStayAboveARaiseOfMysql() throws Exception {
-    Path dump = dump("preview-4", "raised-mysql.sql");
+  @ParameterizedTest
+  @ValueSource(strings = {"preview-4", "preview-14"})
+  void tokensStayAboveARaiseOfMysql(String release) throws Exception {
+    Path dump = dump(release, "raised-mysql.sql");
     try (MysqlServer mysql = MysqlServer.start()) {
       StoredDataTest.restoreMysql(mysql.port(), dump);
 
@@ -200,9 +202,10 @@ class StoredFeaturesTest {
   }
 
   /* No command shows the work or the cool-down of a node that has been killed. */
-  @Test
-  void workCoolDownsSingleRunsAndRetirementsAreRead() throws Exception {
-    StoredDataTest.restore(postgres.url(), dump("preview-4", "notes-postgres.sql"));
+  @ParameterizedTest
+  @ValueSource(strings = {"preview-4", "preview-14"})
+  void workCoolDownsSingleRunsAndRetirementsAreRead(String release) throws Exception {
+    StoredDataTest.restore(postgres.url(), dump(release, "notes-postgres.sql"));
     try (Elections n3 = open(store("demo"))) {
       Administration records = Internals.administration(n3);
       ElectionDetails ledger = get(records.details("ledger"));
@@ -218,9 +221,10 @@ class StoredFeaturesTest {
     }
   }
 
-  @Test
-  void failedWorkTheFailbackPolicyAndAFinishedRunAreRead() throws Exception {
-    StoredDataTest.restore(postgres.url(), dump("preview-5", "failures-postgres.sql"));
+  @ParameterizedTest
+  @ValueSource(strings = {"preview-5", "preview-14"})
+  void failedWorkTheFailbackPolicyAndAFinishedRunAreRead(String release) throws Exception {
+    StoredDataTest.restore(postgres.url(), dump(release, "failures-postgres.sql"));
     try (Elections n3 = open(store("demo"))) {
       Administration records = Internals.administration(n3);
       assertThat(get(records.details("billing")).finished()).isPresent();

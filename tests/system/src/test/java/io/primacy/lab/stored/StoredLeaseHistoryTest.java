@@ -26,15 +26,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node with an adaptive lease uses what it learned with a released version. The script {@code
  * stored/write} wrote the records. In virtual time, this machine adds no interruptions of its own.
  */
+@ParameterizedClass
+@ValueSource(strings = {"preview-2", "preview-14"})
 class StoredLeaseHistoryTest {
 
-  private static final Path RECORDS =
-      Path.of("src/test/resources/stored/preview-2/lease-history/records");
+  @Parameter private String release;
 
   /** The longest interruption and the observed time of this week, then those of the last one. */
   private static final Pattern HISTORY =
@@ -86,8 +90,12 @@ class StoredLeaseHistoryTest {
     assertThat(n1.election("ledger").leadership()).isPresent();
   }
 
-  private static Interruptions stored() throws IOException {
-    Matcher history = HISTORY.matcher(Files.readString(RECORDS.resolve("sessions/n1")));
+  private Path records() {
+    return Path.of("src/test/resources/stored", release, "lease-history/records");
+  }
+
+  private Interruptions stored() throws IOException {
+    Matcher history = HISTORY.matcher(Files.readString(records().resolve("sessions/n1")));
     assertTrue(history.find());
     long longest = Math.max(Long.parseLong(history.group(1)), Long.parseLong(history.group(3)));
     long observed = Long.parseLong(history.group(2)) + Long.parseLong(history.group(4));
@@ -96,7 +104,7 @@ class StoredLeaseHistoryTest {
 
   private void restore() throws IOException {
     try (ElectionBackend backend = store.open(config.backendContext(time));
-        Stream<Path> files = Files.walk(RECORDS)) {
+        Stream<Path> files = Files.walk(records())) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         RecordKey key =
             new RecordKey(file.getParent().getFileName().toString(), file.getFileName().toString());
