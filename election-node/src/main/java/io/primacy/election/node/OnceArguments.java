@@ -48,7 +48,8 @@ final class OnceArguments {
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "With --once: print only failures, the names of withheld secrets, and the program's own output.")
+      description =
+          "With --once: print only failures, the names of withheld secrets, and the program's own output.")
   private boolean quiet;
 
   boolean isQuiet() {

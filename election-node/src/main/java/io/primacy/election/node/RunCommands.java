@@ -210,7 +210,9 @@ final class RunCommands {
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());
       }
-      return isSupervisor ? supervise(node, once, events) : runNode(withSecretVariables(node), once, events);
+      return isSupervisor
+          ? supervise(node, once, events)
+          : runNode(withSecretVariables(node), once, events);
     }
 
     private NodeConfig withSecretVariables(NodeConfig node) {

@@ -78,9 +78,7 @@ class ExecOnceTest {
 
     Answer skipped = Commands.answerOf(exec("held --no-wait -E 9", "exit 1"));
     assertThat(skipped.code()).as(skipped.err()).isEqualTo(9);
-    assertThat(skipped.err())
-        .contains("skips this run")
-        .doesNotContain("Lantern77");
+    assertThat(skipped.err()).contains("skips this run").doesNotContain("Lantern77");
     Answer late = Commands.answerOf(exec("held --timeout 8 --quiet", "exit 1"));
     assertThat(late.code()).as(late.err()).isEqualTo(75);
     assertThat(late.err()).contains("held by exec-held-1");
@@ -90,7 +88,9 @@ class ExecOnceTest {
         Commands.answerOf(exec("held --no-wait --quiet", "echo \"$PRIMACY_URL\"; exit 7"));
     assertThat(next.code()).as(next.err()).isEqualTo(7);
     assertThat(next.out().strip()).isEqualTo(server.url());
-    assertThat(next.err()).contains("exit code 7", "held: PRIMACY_URL.").doesNotContain("Lantern77");
+    assertThat(next.err())
+        .contains("exit code 7", "held: PRIMACY_URL.")
+        .doesNotContain("Lantern77");
   }
 
   @Test

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
 /**
- * An HTTP client shared by all stores in this process that use the same certificates and proxy.
- * It is never closed, because another store may still use it. Its thread exits after the client is
+ * An HTTP client shared by all stores in this process that use the same certificates and proxy. It
+ * is never closed, because another store may still use it. Its thread exits after the client is
  * garbage collected, so reusing a client avoids leaving threads behind.
  */
 final class SharedHttpClient {

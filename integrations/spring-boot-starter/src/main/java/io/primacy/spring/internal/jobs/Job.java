@@ -131,9 +131,7 @@ final class Job {
   private void explainWait(JobRules rules, JobRules.Moment moment, Decision decision) {
     List<JobRules.Notice> logged = lastNotices;
     lastNotices = decision.notices();
-    decision.notices().stream()
-        .filter(notice -> !logged.contains(notice))
-        .forEach(this::log);
+    decision.notices().stream().filter(notice -> !logged.contains(notice)).forEach(this::log);
     if (lastRun == null) {
       rules
           .explainSkipAtStart(moment, decision)

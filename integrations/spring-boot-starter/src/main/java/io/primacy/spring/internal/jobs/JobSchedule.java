@@ -101,7 +101,8 @@ public sealed interface JobSchedule {
    * @param zone the scheduler's time zone, which applies if the trigger has none
    * @param local replaces the trigger's own times, if the clocks of its zone change
    */
-  record Cron(CronTrigger trigger, ZoneId zone, Optional<DaylightSaving> local, String id) implements JobSchedule {
+  record Cron(CronTrigger trigger, ZoneId zone, Optional<DaylightSaving> local, String id)
+      implements JobSchedule {
 
     /**
      * Creates a schedule and derives its id. A trigger does not expose its time zone, so the id

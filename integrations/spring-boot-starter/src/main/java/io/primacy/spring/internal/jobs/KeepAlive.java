@@ -11,7 +11,8 @@ import org.springframework.scheduling.TaskScheduler;
  */
 final class KeepAlive {
 
-  // Both guarded by this. A task counts from the start, until it turns out to have platform threads.
+  // Both guarded by this. A task counts from the start, until it turns out to have platform
+  // threads.
   private int tasks;
   private boolean isClosed;
 

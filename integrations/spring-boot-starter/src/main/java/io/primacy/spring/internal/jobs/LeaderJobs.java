@@ -207,7 +207,8 @@ public final class LeaderJobs
               && Cron.of(cron, ZoneOffset.UTC).next(0) == JobSchedule.NEVER;
       return isNeverDue
           ? target.schedule(task, trigger)
-          : this.<@Nullable ScheduledFuture<?>>onLeader(task, code -> target.schedule(code, trigger));
+          : this.<@Nullable ScheduledFuture<?>>onLeader(
+              task, code -> target.schedule(code, trigger));
     }
 
     @Override
@@ -249,7 +250,8 @@ public final class LeaderJobs
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
       return asJob(task, Kind.DELAY, delay, initialDelayUntil(start))
-          .orElseGet(() -> onLeader(task, code -> target.scheduleWithFixedDelay(code, start, delay)));
+          .orElseGet(
+              () -> onLeader(task, code -> target.scheduleWithFixedDelay(code, start, delay)));
     }
 
     @Override
@@ -332,7 +334,8 @@ public final class LeaderJobs
           "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
               + " minute between them. Remove that, or change the schedule.");
       LeaderMethods methods = elections.methods(method.annotation().value());
-      Runnable guarded = SpringTask.wrapAs(task, () -> methods.runScheduled(task, leadership -> task.run()));
+      Runnable guarded =
+          SpringTask.wrapAs(task, () -> methods.runScheduled(task, leadership -> task.run()));
       keepAlive.add(task, target);
       return new SerialRuns(target, guarded).schedule(schedule);
     }

@@ -14,7 +14,8 @@
  *   <li>{@code JobStatus} reports the record to the actuator endpoint and the metrics.
  * </ol>
  *
- * <p>Spring schedules more frequent methods itself, and {@code methods} skips them on a standby. {@code SerialRuns} keeps their runs apart.
+ * <p>Spring schedules more frequent methods itself, and {@code methods} skips them on a standby.
+ * {@code SerialRuns} keeps their runs apart.
  *
  * <p>Start at {@code JobRules}. May use {@code methods} and {@code annotations}.
  */

@@ -166,7 +166,7 @@ final class JobYearTest {
                 FAILOVER,
                 Optional.empty());
         Decision decision =
-rules.decide(moment, stored, Optional.ofNullable(memories.get(instance)));
+            rules.decide(moment, stored, Optional.ofNullable(memories.get(instance)));
         JobRun run = decision.last().orElseThrow();
         account(decision, run);
         if (decision.runs()) {
