@@ -43,8 +43,7 @@ class DeclarationsTest {
   }
 
   private static List<String> losses(Class<?> changed) throws Exception {
-    return InventoryFile.parse("")
-        .release(entries(Released.class))
+    return new InventoryFile(entries(Released.class))
         .losses(entries(changed), Inventory.API);
   }
 
