@@ -50,6 +50,11 @@ final class FenceLocation {
     return schema;
   }
 
+  /** Only MySQL quotes a schema with backticks. */
+  boolean isInMysql() {
+    return schema.startsWith("`");
+  }
+
   /**
    * Returns the leader's database user. The next leader logs in as the same user, so that user's
    * permissions determine which sessions it can terminate.
@@ -70,13 +75,16 @@ final class FenceLocation {
     return url.equals(urlOf(connection));
   }
 
-  /** Returns whether the URLs name the same servers and database, whatever their options are. */
+  /**
+   * Returns whether the URLs name the same servers and database, whatever their drivers and options
+   * are.
+   */
   boolean hasAddressOf(Connection connection) throws SQLException {
-    return withoutOptions(url).equals(withoutOptions(urlOf(connection)));
+    return addressIn(url).equals(addressIn(urlOf(connection)));
   }
 
-  private static String withoutOptions(String url) {
-    return url.replaceFirst("\\?.*", "");
+  private static String addressIn(String url) {
+    return url.replaceFirst("\\?.*", "").replaceFirst("^[^/]*//", "");
   }
 
   boolean hasCatalogOf(Connection connection) throws SQLException {

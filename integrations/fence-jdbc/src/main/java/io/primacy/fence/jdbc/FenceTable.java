@@ -148,6 +148,9 @@ interface FenceTable {
    */
   Access access(Connection connection, String election, Row ownRow) throws SQLException;
 
+  /** Returns whether it is certain, without a query, that the entry is in another database. */
+  boolean isElsewhere(Connection connection, Row ownRow) throws SQLException;
+
   /** Returns whether a statement has failed because its connection cannot find or use the table. */
   boolean isOutOfReach(SQLException e);
 
@@ -181,16 +184,6 @@ interface FenceTable {
    * transaction has ended.
    */
   default void release(Connection connection, Row ownRow) {}
-
-  /** Like {@link #guard}, for a transaction whose end the fence may never see. */
-  default void guardUntilCommit(
-      Connection connection, String election, Row ownRow, CommitTracker tracker)
-      throws SQLException, StaleTokenException {
-    guardUntilReleased(connection, election, ownRow);
-  }
-
-  /** Like {@link #release}, but only for {@link #guardUntilCommit}. */
-  default void releaseCommitGuard(Connection connection, Row ownRow) {}
 
   /**
    * Returns whether a guarded transaction can end unnoticed, so that the next statement begins

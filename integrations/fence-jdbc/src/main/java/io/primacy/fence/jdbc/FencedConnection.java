@@ -16,8 +16,16 @@ public interface FencedConnection extends Connection {
     /** Returns the caller's permissions to write, one for each election that it serves. */
     List<FenceEntry> entries();
 
-    /** Returns true if a transaction that cannot be guarded fails, false if it is only reported. */
+    /**
+     * Returns true if every transaction that cannot be guarded fails. Otherwise only writes to the
+     * fence's own database fail, and a transaction in another database is reported.
+     */
     boolean requiresGuard();
+
+    /** Returns true if work in another database is neither refused nor reported. */
+    default boolean ignoresOtherDatabases() {
+      return false;
+    }
 
     /**
      * Returns the exception for a refused statement or commit, or throws an unchecked one.

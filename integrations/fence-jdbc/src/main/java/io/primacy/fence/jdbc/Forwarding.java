@@ -35,6 +35,16 @@ final class Forwarding {
         }
       };
 
+  private static final ClassValue<Class<?>[]> OWN_INTERFACES =
+      new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> type) {
+          Set<Class<?>> found = new LinkedHashSet<>();
+          addInterfaces(type, found);
+          return found.toArray(Class<?>[]::new);
+        }
+      };
+
   private Forwarding() {}
 
   static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -60,6 +70,11 @@ final class Forwarding {
    */
   static Object proxyLike(Object target, InvocationHandler handler) {
     return proxy(INTERFACES.get(target.getClass()), handler);
+  }
+
+  /** Like {@link #proxyLike}, but with no interface that the target lacks. */
+  static Object plainProxyLike(Object target, InvocationHandler handler) {
+    return proxy(OWN_INTERFACES.get(target.getClass()), handler);
   }
 
   private static void addInterfaces(Class<?> type, Set<Class<?>> found) {

@@ -141,7 +141,7 @@ final class PostgresTable implements FenceTable {
   @Override
   public Access access(Connection connection, String election, Row ownRow) throws SQLException {
     FenceLocation location = ownRow.location();
-    if (!location.hasCatalogOf(connection)) {
+    if (isElsewhere(connection, ownRow)) {
       return Access.NONE;
     }
     int tableCount = ownRow.hasSlots() ? 2 : 1;
@@ -167,6 +167,11 @@ final class PostgresTable implements FenceTable {
     return location.hasUrlOf(connection)
         ? Access.FULL
         : Access.fromLastEntry(row(connection, election, location), ownRow);
+  }
+
+  @Override
+  public boolean isElsewhere(Connection connection, Row ownRow) throws SQLException {
+    return ownRow.location().isInMysql() || !ownRow.location().hasCatalogOf(connection);
   }
 
   @Override

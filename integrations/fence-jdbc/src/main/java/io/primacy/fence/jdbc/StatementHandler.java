@@ -1,12 +1,9 @@
 package io.primacy.fence.jdbc;
 
-import static io.primacy.fence.jdbc.StatementKind.CHANGE;
-
 import io.primacy.fence.jdbc.Forwarding.Call;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,7 +75,7 @@ final class StatementHandler implements InvocationHandler {
     }
     Object result =
         name.startsWith("execute")
-            ? guard.execute(target, takeSqlToExecute(arguments), call, this::hasChangedRows)
+            ? guard.execute(target, takeSqlToExecute(arguments), call)
             : call.run();
     return isUpdatable && result instanceof ResultSet rows
         ? wrapUpdatable(rows, proxy, guard)
@@ -96,33 +93,6 @@ final class StatementHandler implements InvocationHandler {
     return taken;
   }
 
-  /*
-   * Estimates whether an execution changed rows. Reading the counts of a script's later statements
-   * would consume the application's results, so any later CHANGE is assumed to have changed rows.
-   */
-  private boolean hasChangedRows(List<StatementKind> kinds, @Nullable Object result) {
-    if (result instanceof int[] counts) {
-      return Arrays.stream(counts).anyMatch(count -> count != 0);
-    }
-    if (result instanceof long[] counts) {
-      return Arrays.stream(counts).anyMatch(count -> count != 0);
-    }
-    if (kinds.lastIndexOf(CHANGE) > 0) {
-      return true;
-    }
-    if (result instanceof Number count) {
-      return count.longValue() > 0;
-    }
-    try {
-      // With RETURNING, there are rows instead of a count.
-      return (result instanceof Boolean hasRows && !hasRows)
-          ? target.getUpdateCount() > 0
-          : kinds.contains(CHANGE);
-    } catch (SQLException e) {
-      return kinds.contains(CHANGE); // The statement has succeeded, so this must not fail it.
-    }
-  }
-
   private static Object wrapUpdatable(ResultSet rows, Object statement, ConnectionGuard guard) {
     return Forwarding.proxyLike(
         rows,
@@ -130,8 +100,7 @@ final class StatementHandler implements InvocationHandler {
           Call call = () -> Forwarding.call(rows, method, arguments);
           return switch (method.getName()) {
             // These calls have no SQL text, so "update" stands in to classify them as changes.
-            case "insertRow", "updateRow", "deleteRow" ->
-                guard.execute(List.of("update"), call, (kinds, result) -> true);
+            case "insertRow", "updateRow", "deleteRow" -> guard.execute(List.of("update"), call);
             case "getStatement" -> statement;
             default -> call.run();
           };

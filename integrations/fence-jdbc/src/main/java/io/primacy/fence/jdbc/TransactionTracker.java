@@ -14,6 +14,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The server reports its <em>state</em> with each response, and the driver remembers it (see
- * {@link TransactionStatus}). So asking usually costs no round trip. If the pool hides the driver,
- * the state is {@code UNKNOWN}, and only the JDBC calls and the SQL text remain.
+ * {@link TransactionStatus}). So asking usually costs no round trip.
  */
 final class TransactionTracker {
 
@@ -45,7 +46,8 @@ final class TransactionTracker {
     void run() throws SQLException;
   }
 
-  private final UnreadableDrivers unreadableDrivers;
+  // The entries whose MySQL marks have outlasted an autocommit write; see AutocommitWrites.
+  private final Set<FenceEntry> keptMarks = ConcurrentHashMap.newKeySet();
 
   private Connection connection; // Changes only within runUnnoticedByPool().
   private GuardedTransaction current = new GuardedTransaction();
@@ -60,13 +62,11 @@ final class TransactionTracker {
   // a ping.
   private boolean isDriverStateStale;
 
-  private boolean isDriverChecked; // Whether unreadableDrivers has seen this connection.
   private boolean isDatabaseKnown; // Whether table() has looked up the kind of database.
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
 
-  TransactionTracker(Connection connection, UnreadableDrivers unreadableDrivers) {
+  TransactionTracker(Connection connection) {
     this.connection = connection;
-    this.unreadableDrivers = unreadableDrivers;
   }
 
   Connection connection() {
@@ -117,12 +117,7 @@ final class TransactionTracker {
     if (!isDatabaseKnown && !isDriverExposed) {
       return UNKNOWN;
     }
-    TransactionStatus state = TransactionStatus.of(connection);
-    if (state == UNKNOWN && !isDriverChecked) {
-      isDriverChecked = true;
-      unreadableDrivers.check(connection);
-    }
-    return state;
+    return TransactionStatus.of(connection);
   }
 
   /** Returns the server's state, and corrects what the calls and the SQL text have suggested. */
@@ -146,7 +141,7 @@ final class TransactionTracker {
       state = refreshMysqlState();
     }
     // The server has a transaction that no JDBC call and no SQL text has shown.
-    if (state == OPEN && !isInTransaction()) {
+    if ((state == OPEN || state == FAILED) && !isInTransaction()) {
       isBegunInSql = true;
       current.recordUnseenBeginning();
     }
@@ -182,7 +177,43 @@ final class TransactionTracker {
     }
     // In PostgreSQL, even a SET opens a transaction, and a former leader may still send one. So an
     // open transaction counts there only if it has written something.
-    return canLoseGuard() ? !current.isChecked() : Postgres.isTrue(connection, HAS_WRITTEN);
+    return canLoseGuard() ? !current.isChecked() : hasWrittenInPostgres();
+  }
+
+  boolean hasWrittenInPostgres() throws SQLException {
+    return !canLoseGuard() && Postgres.isTrue(connection, HAS_WRITTEN);
+  }
+
+  /** Takes over the marks of an autocommit write, until its connection is used in another way. */
+  void keepMarks(GuardedTransaction write) {
+    keptMarks.addAll(write.attemptedEntries());
+  }
+
+  boolean hasMarksOf(List<FenceEntry> entries) {
+    return keptMarks.containsAll(entries);
+  }
+
+  /** Keeps the next leader from killing the connection in the middle of other code's work. */
+  void beforeUnfencedWork() {
+    if (!keptMarks.isEmpty() && stateFromDriver() != OPEN) {
+      removeKeptMarks();
+    }
+  }
+
+  /** Asks the server, because the driver only guesses after an error. */
+  void removeKeptMarksIfIdle() {
+    if (!keptMarks.isEmpty() && refreshMysqlState() != OPEN) {
+      removeKeptMarks();
+    }
+  }
+
+  private void removeKeptMarks() {
+    if (table != null) {
+      for (FenceEntry entry : keptMarks) {
+        entry.release(table, connection);
+      }
+    }
+    keptMarks.clear();
   }
 
   /**
@@ -246,6 +277,9 @@ final class TransactionTracker {
     if (table != null) {
       current.release(table, connection);
     }
+    if (current.wasGuardAttempted()) {
+      keptMarks.removeAll(current.attemptedEntries()); // They were the same named locks.
+    }
     current = new GuardedTransaction();
     isBegunInSql = false;
     mayHaveEndedInMysql = false;
@@ -260,6 +294,7 @@ final class TransactionTracker {
       Jdbc.discard(connection);
     }
     end();
+    removeKeptMarks();
   }
 
   /**
@@ -280,9 +315,27 @@ final class TransactionTracker {
   /** Leaves a transaction that may be open, with the mark by which a new leader can find it. */
   void abandon() {
     if (table != null) {
+      abandonKeptMarks(table);
       current.abandon(table, connection);
       current = new GuardedTransaction();
     }
+  }
+
+  /* Bypasses the pool, for the same reason as runUnnoticedByPool(). */
+  private void abandonKeptMarks(FenceTable mysql) {
+    if (keptMarks.isEmpty()) {
+      return;
+    }
+    boolean mayLockRow = current.wasGuardAttempted() || stateFromDriver() != IDLE;
+    Connection driver = TransactionStatus.driverOf(connection);
+    for (FenceEntry entry : keptMarks) {
+      if (mayLockRow) {
+        entry.abandon(mysql, driver);
+      } else {
+        entry.release(mysql, driver);
+      }
+    }
+    keptMarks.clear();
   }
 
   /**

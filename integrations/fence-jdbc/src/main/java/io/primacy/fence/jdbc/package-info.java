@@ -12,8 +12,7 @@
  *   <li>Entering as the holder of a lock: {@code LockFence}, {@code LockEntry}, {@code LockRows},
  *       {@code ShutOuts}, {@code EntryTurn}
  *   <li>Rejected tokens: {@code StaleTokenException}, {@code Rejections}, {@code RejectionReporter}
- *   <li>Warnings that commits are unprotected or lost: {@code CommitTracker}, {@code
- *       SwallowedErrors}, {@code UnreadableDrivers}
+ *   <li>Work that has swallowed an error: {@code AbortedWork}
  * </ul>
  *
  * <h2>Guarding every transaction of a data source</h2>
@@ -21,9 +20,10 @@
  * <ul>
  *   <li>The wrappers: {@code FencedDataSource}, {@code FencedConnection}, {@code
  *       ConnectionHandler}, {@code StatementHandler}, {@code Forwarding}
- *   <li>When the guard runs: {@code ConnectionGuard}, {@code GuardedTransaction}
+ *   <li>When the guard runs: {@code ConnectionGuard}, {@code GuardedTransaction}, {@code
+ *       AutocommitWrites}
  *   <li>Where transactions begin and end: {@code TransactionTracker}, {@code TransactionStatus},
- *       {@code StatementKind}, {@code SqlWords}
+ *       {@code StatementKind}, {@code Script}, {@code SqlWords}, {@code UnreadableDrivers}
  * </ul>
  *
  * <h2>The databases</h2>

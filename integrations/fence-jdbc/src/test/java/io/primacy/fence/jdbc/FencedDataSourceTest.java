@@ -11,7 +11,6 @@ import io.primacy.election.NotLeadingException;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
-import io.primacy.testing.LogCapture;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.logging.Level;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
@@ -50,26 +48,6 @@ class FencedDataSourceTest {
 
   interface Way {
     void write(Connection connection) throws Exception;
-  }
-
-  /** A caller as in Spring, whose transactions run even if they cannot be guarded. */
-  private record Lenient(List<FenceEntry> entries, List<String> warnings)
-      implements FencedConnection.Caller {
-
-    @Override
-    public boolean requiresGuard() {
-      return false;
-    }
-
-    @Override
-    public SQLException refusal(FenceEntry entry, Exception reason) {
-      return new SQLException(reason);
-    }
-
-    @Override
-    public void unfenced(String warning) {
-      warnings.add(warning);
-    }
   }
 
   private static void run(Connection connection, String... statements) throws SQLException {
@@ -290,17 +268,12 @@ class FencedDataSourceTest {
     }
 
     @Test
-    void autocommitIsCheckedAndWarnedAboutOnce() throws Exception {
-      try (LogCapture log = LogCapture.of(Level.WARNING, FencedDataSource.class);
-          Connection connection = fenced.getConnection()) {
-        run(connection, "select 1", "delete from line");
-        assertThat(log.messages()).isEmpty();
-        run(connection, INSERT, INSERT);
-        assertThat(log.messages()).singleElement().asString().contains("outside a transaction");
+    void autocommitDdlIsCheckedAgainstTheStoredToken() throws Exception {
+      try (Connection connection = fenced.getConnection()) {
+        run(connection, "truncate line");
         replaceLeader();
-        assertRefused(() -> run(connection, INSERT));
+        assertRefused(() -> run(connection, "truncate line"));
       }
-      assertThat(ledger.lines()).hasSize(2);
     }
 
     @Test
@@ -367,8 +340,7 @@ class FencedDataSourceTest {
     void aRefusedTransactionFindsNoOtherWayToCommit() throws Exception {
       ledger.run("create role guest");
       replaceLeader();
-      DataSource committingOnClose =
-          Pool.hidingTheDriver(Pool.intercepting(pool, "close", Connection::commit));
+      DataSource committingOnClose = Pool.intercepting(pool, "close", Connection::commit);
       for (Way way :
           List.<Way>of(
               connection -> {},
@@ -496,7 +468,7 @@ class FencedDataSourceTest {
           FencedDataSource.wrap(Ledger.as(server, "reports").open(), () -> caller)) {
         run(reports, "table line");
         fence.enter(token(3), "n2");
-        assertThat(warnings).singleElement().asString().contains("may not disconnect");
+        assertThatThrownBy(() -> run(reports, INSERT)).hasMessageContaining("leader's login");
         reports.rollback();
 
         ledger.run("grant pg_signal_backend to bank");
@@ -505,16 +477,12 @@ class FencedDataSourceTest {
     }
 
     @Test
-    void autocommitStatementsRunUnchanged() throws Exception {
+    void autocommitStatementsOtherThanWritesRunUnchanged() throws Exception {
       try (Connection connection = lenient(pool)) {
         run(connection, "vacuum line", "create index concurrently on line (word)");
         run(connection, "do $$ begin commit; end $$", "begin;" + INSERT + "; rollback");
-        assertThat(warnings).isEmpty();
-        number(connection, INSERT + " returning id");
-        run(connection, "begin;" + INSERT + "; commit");
       }
-      assertThat(warnings).hasSize(2).last().asString().contains("in one call");
-      assertThat(ledger.lines()).hasSize(2);
+      assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -526,15 +494,23 @@ class FencedDataSourceTest {
       try (Connection clerk = lenient(pool);
           Connection other = lenient(south);
           Connection strict = FencedDataSource.of(south, caller.entries().get(0)).getConnection()) {
-        commit(clerk, "set local role clerk", INSERT);
+        commit(clerk, "set local role clerk", "table line");
+        for (String write : List.of(INSERT, "do $$ begin " + INSERT + "; end $$")) {
+          assertThatThrownBy(() -> commit(clerk, "set local role clerk", write))
+              .hasMessageContaining("fence's permissions");
+          clerk.rollback();
+        }
+        clerk.setAutoCommit(true);
+        assertThatThrownBy(() -> run(clerk, "set role clerk", INSERT))
+            .hasMessageContaining("fence's permissions");
         commit(other, "create table a ()");
         assertThatThrownBy(() -> commit(strict, "table a")).hasMessageContaining("one database");
         run(other, "table a");
         ((FencedConnection) other).enlist(caller, false);
         assertThatThrownBy(other::commit).hasMessageContaining("one database");
       }
-      assertThat(warnings).hasSize(3).allMatch(text -> text.contains("not fenced"));
-      assertThat(ledger.lines()).hasSize(1);
+      assertThat(warnings).hasSize(2).allMatch(text -> text.contains("not fenced"));
+      assertThat(ledger.lines()).isEmpty();
     }
   }
 
@@ -571,8 +547,10 @@ class FencedDataSourceTest {
       try (Connection other = lenient(MysqlServer.dataSource(server.administratorUrl()))) {
         run(other, "begin", "select * from app.line");
         replaceLeader();
+        assertThatThrownBy(() -> run(other, INSERT.replace("line", "app.line")))
+            .hasMessageContaining("leader's login");
       }
-      assertThat(warnings).singleElement().asString().contains("may not disconnect");
+      assertThat(ledger.lines()).isEmpty();
     }
 
     @ParameterizedTest
@@ -599,11 +577,10 @@ class FencedDataSourceTest {
                 .executeQuery("select * from line");
         rows.next();
         rows.deleteRow();
-        assertThat(warnings).hasSize(2);
         commit(connection, "lock tables line write", INSERT);
         run(connection, "unlock tables");
       }
-      assertThat(warnings).last().asString().contains("LOCK TABLES");
+      assertThat(warnings).isEmpty();
       assertThat(ledger.lines()).hasSize(1);
     }
   }

@@ -29,7 +29,7 @@ class GuardStatementsTest {
   @Test
   void eachMysqlGuardLocksTheRow() throws Exception {
     assertThat(queriesOf(MysqlGuard.class))
-        .hasSize(4)
+        .hasSize(2)
         .allSatisfy(sql -> assertThat(sql).endsWith("where election = ? lock in share mode"));
   }
 

@@ -157,7 +157,7 @@ final class Ledger {
   Connection openGuarded(FenceEntry leader) throws Exception {
     Connection connection = open();
     try {
-      leader.guard(connection);
+      leader.guardUntilReleased(connection);
     } catch (Exception e) {
       connection.close();
       throw e;

@@ -69,13 +69,13 @@ class LostEntryTest {
     List<Write> ways =
         List.of(
             (entry, unused) -> entry.transact(connection -> ""),
-            FenceEntry::guard,
+            isPostgres() ? FenceEntry::guard : FenceEntry::guardUntilReleased,
             FenceEntry::guardUntilReleased,
             (entry, connection) -> {
               if (isPostgres()) {
                 Ledger.execute(connection, "set idle_in_transaction_session_timeout = '5min'");
               } else {
-                entry.guard(connection);
+                entry.guardUntilReleased(connection);
               }
               entry.commit(connection);
             });
@@ -134,7 +134,9 @@ class LostEntryTest {
       FenceEntry entry = ledger.fence().enter(first, node);
 
       // Whether the guard sees the row depends on the server.
-      assertThat(Ledger.later(() -> entry.guard(early)).get() instanceof StaleTokenException)
+      assertThat(
+              Ledger.later(() -> entry.guardUntilReleased(early)).get()
+                  instanceof StaleTokenException)
           .isFalse();
     }
 

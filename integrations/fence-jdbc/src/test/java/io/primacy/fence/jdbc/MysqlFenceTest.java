@@ -136,12 +136,14 @@ class MysqlFenceTest {
       connection.setTransactionIsolation(level);
       for (FenceEntry entry = last.get(); entry != null; entry = last.get()) {
         try {
-          entry.guard(connection);
+          entry.guardUntilReleased(connection);
           write(connection, entry.token(), "busy");
           entry.commit(connection);
           writing.countDown();
         } catch (StaleTokenException expected) {
           connection.rollback();
+        } finally {
+          entry.release(connection);
         }
       }
     }
@@ -217,7 +219,7 @@ class MysqlFenceTest {
       return;
     }
     try (Connection connection = ledger.open()) {
-      entry.guard(connection);
+      entry.guardUntilReleased(connection);
       work.in(connection);
       entry.commit(connection);
     }
@@ -227,7 +229,7 @@ class MysqlFenceTest {
   void anIdleTransactionIsEndedWithinTheLimit() throws Exception {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     try (Connection open = ledger.open()) {
-      first.guard(open);
+      first.guardUntilReleased(open);
       write(open, token(41), "stood still");
       JdbcFence fence = ledger.fence().withPatience(Duration.ofMillis(100));
       long begun = System.nanoTime();
@@ -245,7 +247,7 @@ class MysqlFenceTest {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     CompletableFuture<Exception> second;
     try (Connection open = ledger.open()) {
-      first.guard(open);
+      first.guardUntilReleased(open);
       second = Ledger.later(() -> ledger.fence().withPatience(LONG).enter(token(42), "n2"));
       administrator.await(
           "select 1 from information_schema.innodb_trx where trx_state like 'LOCK%'");
@@ -329,7 +331,7 @@ class MysqlFenceTest {
       connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       number(connection, "select count(*) from line");
       ledger.fence().enter(token(42), "n2");
-      assertThrows(StaleTokenException.class, () -> first.guard(connection));
+      assertThrows(StaleTokenException.class, () -> first.guardUntilReleased(connection));
       connection.rollback();
       if (MysqlServer.isMysql()) {
         return; // It has no such setting.
@@ -338,7 +340,8 @@ class MysqlFenceTest {
       FenceEntry second = ledger.fence().enter(token(43), "n2");
       number(connection, "select count(*) from line");
       ledger.fence().enter(token(44), "n2");
-      SQLException refused = assertThrows(SQLException.class, () -> second.guard(connection));
+      SQLException refused =
+          assertThrows(SQLException.class, () -> second.guardUntilReleased(connection));
       assertEquals("40001", refused.getSQLState());
     }
   }
@@ -350,7 +353,7 @@ class MysqlFenceTest {
       write(connection, token(41), "unguarded");
       assertEquals(
           "This transaction was not guarded at its beginning. MySQL and MariaDB would keep its rows"
-              + " locked if its leader were suspended: call guard first.",
+              + " locked if its leader were suspended: call guardUntilReleased first.",
           assertThrows(IllegalStateException.class, () -> entry.commit(connection)).getMessage());
       connection.rollback();
     }
@@ -362,10 +365,11 @@ class MysqlFenceTest {
   void aConnectionThatWasGuardedOnceCanCommitInBatches() throws Exception {
     FenceEntry entry = ledger.fence().enter(token(41), "n1");
     try (Connection connection = ledger.open()) {
-      entry.guard(connection);
+      entry.guardUntilReleased(connection);
       for (String batch : List.of("one", "two")) {
         write(connection, token(41), batch);
         entry.commit(connection);
+        entry.release(connection);
       }
       ledger.fence().enter(token(42), "n2");
       write(connection, token(41), "late");
@@ -486,7 +490,7 @@ class MysqlFenceTest {
     try (Connection connection = application.open();
         Connection suspended = application.open()) {
       JdbcFence.migrate(connection);
-      application.fence().enter(token(41), "n1").guard(suspended);
+      application.fence().enter(token(41), "n1").guardUntilReleased(suspended);
       application.fence().withPatience(Duration.ofMillis(1)).enter(token(42), "n2");
       assertThrows(SQLException.class, suspended::commit);
     }

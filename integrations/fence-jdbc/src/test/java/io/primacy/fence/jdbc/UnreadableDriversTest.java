@@ -4,19 +4,16 @@ import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.fence.jdbc.Pool.hidingTheDriver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.primacy.fence.jdbc.FencedConnection.Caller;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
-import io.primacy.testing.LogCapture;
-import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.List;
-import java.util.logging.Level;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,12 +30,12 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.core.BaseConnection;
 
-/** Tests the warning about a driver whose transaction state the fence cannot read. */
+/** Tests the refusal of a driver whose transaction state the fence cannot read. */
 @Timeout(120)
 @Tag("service")
 class UnreadableDriversTest {
 
-  private static final String WARNING = "cannot read the transaction state";
+  private static final String REFUSAL = "cannot read the transaction state";
 
   private static void commitLine(Connection connection) throws SQLException {
     try (connection) {
@@ -49,7 +46,6 @@ class UnreadableDriversTest {
   }
 
   abstract static class OnEveryDatabase {
-    @AutoClose final LogCapture log = LogCapture.of(Level.WARNING, FencedDataSource.class);
     String url;
     Ledger ledger;
     FenceEntry leader;
@@ -62,7 +58,7 @@ class UnreadableDriversTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSupportedDriverCausesNoWarning(Pool kind) throws Exception {
+    void aSupportedDriverIsRead(Pool kind) throws Exception {
       try (Pool.Open pool = kind.open(url)) {
         Connection connection = FencedDataSource.of(pool.source(), leader).getConnection();
         connection.setAutoCommit(false);
@@ -73,34 +69,31 @@ class UnreadableDriversTest {
         connection.close();
         connection.close();
       }
-      assertThat(log.messages()).isEmpty();
     }
 
     @Test
-    void aLostConnectionCausesNoWarning() throws Exception {
+    void aLostConnectionIsNotBlamedOnTheDriver() throws Exception {
       try (Pool.Open pool = Pool.HIKARI.open(url)) {
         Connection connection = FencedDataSource.of(pool.source(), leader).getConnection();
         connection.unwrap(Connection.class).close();
-        assertThatThrownBy(() -> commitLine(connection)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> commitLine(connection))
+            .isInstanceOf(SQLException.class)
+            .hasMessageNotContaining(REFUSAL);
       }
-      assertThat(log.messages()).isEmpty();
     }
 
     @Test
-    void eachDataSourceWarnsOnceAndNamesTheDriver() throws Exception {
+    void aHiddenDriverIsRefusedByName() throws Exception {
       try (Pool.Open pool = Pool.HIKARI.open(url)) {
-        for (int sources = 1; sources <= 2; sources++) {
-          DataSource fenced = FencedDataSource.of(hidingTheDriver(pool.source()), leader);
-          commitLine(fenced.getConnection());
-          commitLine(fenced.getConnection());
-          assertThat(log.messages()).hasSize(sources);
-        }
+        DataSource fenced = FencedDataSource.of(hidingTheDriver(pool.source()), leader);
+        Throwable refusal = catchThrowable(() -> commitLine(fenced.getConnection()));
         try (Connection connection = pool.source().getConnection()) {
           DatabaseMetaData driver = connection.getMetaData();
-          assertThat(log.messages().get(0))
-              .contains(WARNING, driver.getDriverName(), driver.getDriverVersion(), "on close");
+          assertThat(refusal)
+              .hasMessageContainingAll(REFUSAL, driver.getDriverName(), driver.getDriverVersion());
         }
       }
+      assertThat(ledger.lines()).isEmpty();
     }
   }
 
@@ -114,29 +107,18 @@ class UnreadableDriversTest {
     }
 
     @Test
-    void aFrameworksDataSourceWarnsOnceWhicheverFencedCodeUsesIt() throws Exception {
-      for (int sources = 1; sources <= 2; sources++) {
-        try (Pool.Open pool = Pool.HIKARI.open(url + "&ApplicationName=source" + sources)) {
-          DataSource hiding = hidingTheDriver(pool.source());
-          commitLine(FencedDataSource.wrap(hiding.getConnection(), () -> null));
-          assertThat(log.messages()).hasSize(sources - 1);
-
-          for (Caller method : List.of(newCaller(), newCaller())) {
-            commitLine(FencedDataSource.wrap(hiding.getConnection(), () -> method));
-          }
-          assertThat(log.messages()).hasSize(sources);
-        }
-      }
-    }
-
-    private Caller newCaller() {
-      return Forwarding.proxy(
-          Caller.class,
-          (proxy, method, none) -> method.getName().equals("entries") ? List.of(leader) : true);
+    void aFrameworksDataSourceIsRefusedOnlyToFencedCode() throws Exception {
+      DataSource hiding = hidingTheDriver(server.dataSource());
+      commitLine(FencedDataSource.wrap(hiding.getConnection(), () -> null));
+      Caller method = new Lenient(leader);
+      assertThatThrownBy(
+              () -> commitLine(FencedDataSource.wrap(hiding.getConnection(), () -> method)))
+          .hasMessageContaining(REFUSAL);
+      assertThat(ledger.lines()).hasSize(1);
     }
 
     @Test
-    void aDriverThatIsBuiltDifferentlyIsReportedAndThePoolStillCommits() throws Exception {
+    void aDriverThatIsBuiltDifferentlyIsRefused() throws Exception {
       try (HikariDataSource pool = new HikariDataSource()) {
         pool.setDataSource(
             Forwarding.proxy(
@@ -146,15 +128,10 @@ class UnreadableDriversTest {
                   return result instanceof Connection driver ? withoutExecutor(driver) : result;
                 }));
         try (Connection connection = FencedDataSource.of(pool, leader).getConnection()) {
-          PGConnection driver = connection.unwrap(PGConnection.class);
-          connection.setAutoCommit(false);
-          driver
-              .getCopyAPI()
-              .copyIn("copy line (token, word) from stdin", new StringReader("1\ta"));
+          assertThatThrownBy(() -> connection.unwrap(PGConnection.class))
+              .hasMessageContainingAll(REFUSAL, "PostgreSQL");
         }
       }
-      assertThat(log.messages()).singleElement().asString().contains(WARNING, "PostgreSQL");
-      assertThat(ledger.lines()).hasSize(1);
     }
 
     private static Connection withoutExecutor(Connection driver) {
@@ -169,13 +146,13 @@ class UnreadableDriversTest {
     }
 
     @Test
-    void anUnfinishedCopyCausesNoWarning() throws Exception {
+    void anUnfinishedCopyDoesNotMakeTheDriverUnreadable() throws Exception {
       Connection connection = FencedDataSource.of(server.dataSource(), leader).getConnection();
       CopyIn copy =
           connection.unwrap(PGConnection.class).getCopyAPI().copyIn("copy line from stdin");
       assertThat(copy.isActive()).isTrue();
+      assertThat(TransactionStatus.isReadable(connection)).isTrue();
       connection.close();
-      assertThat(log.messages()).isEmpty();
     }
   }
 

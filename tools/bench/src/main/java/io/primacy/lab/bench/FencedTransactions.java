@@ -314,7 +314,7 @@ final class FencedTransactions extends Measurement {
       long begun = System.nanoTime();
       for (int i = 0; i < transactions; i++) {
         if (fence == Fence.GUARD || fence == Fence.BOTH) {
-          entry.guard(connection);
+          entry.guardUntilReleased(connection);
         }
         work.run();
         if (fence == Fence.COMMIT || fence == Fence.BOTH) {
@@ -323,6 +323,9 @@ final class FencedTransactions extends Measurement {
           run("select 1 from primacy_fence where election = ? for share; commit", "ledger");
         } else {
           connection.commit();
+        }
+        if (fence == Fence.BOTH) {
+          entry.release(connection);
         }
       }
       return (System.nanoTime() - begun) / 1e6;

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
@@ -36,6 +37,28 @@ public final class Pools {
       if (!OldPgjdbc.abortAfter(e, pooled)) {
         throw e;
       }
+    }
+  }
+
+  /**
+   * Like {@link Connection#isValid}, but safe before a rollback. The ping makes MySQL Connector/J
+   * forget the open transaction. With {@code useLocalTransactionState}, it would then skip the
+   * rollback, and {@code setAutoCommit(true)} would commit. Any statement corrects the driver.
+   */
+  public static boolean isValid(Connection connection, int timeoutSeconds) throws SQLException {
+    if (!connection.isValid(timeoutSeconds)) {
+      return false;
+    }
+    Connection pooled = withoutProxies(connection);
+    try {
+      if (pooled.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB")) {
+        try (Statement statement = pooled.createStatement()) {
+          statement.execute("do 0");
+        }
+      }
+      return true;
+    } catch (SQLException e) {
+      return false; // A rollback might not be sent, so the connection has to go.
     }
   }
 

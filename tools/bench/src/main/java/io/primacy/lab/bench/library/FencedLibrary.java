@@ -98,7 +98,7 @@ record FencedLibrary(Backend backend, String database) implements ElectionLibrar
     public void begin(Connection connection) throws Exception {
       FenceEntry current = entry;
       if (guards && current != null) {
-        current.guard(connection);
+        current.guardUntilReleased(connection);
       }
     }
 
@@ -108,7 +108,13 @@ record FencedLibrary(Backend backend, String database) implements ElectionLibrar
       if (current == null) {
         connection.rollback();
       } else {
-        current.commit(connection);
+        try {
+          current.commit(connection);
+        } finally {
+          if (guards) {
+            current.release(connection);
+          }
+        }
       }
     }
 
