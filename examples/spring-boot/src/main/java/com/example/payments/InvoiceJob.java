@@ -31,14 +31,12 @@ class InvoiceJob {
         invoices.unpaidIn(run).stream()
             .map(id -> Executors.callable(() -> invoices.pay(id)))
             .toList();
-    ExecutorService workers = Executors.newFixedThreadPool(WORKERS);
-    try {
-      // A handover waits for this method, so this method must wait for its workers.
+    // A handover waits for this method, so this method must wait for its workers. An interrupt
+    // cancels the payments, and close() then waits for those that are still running.
+    try (ExecutorService workers = Executors.newFixedThreadPool(WORKERS)) {
       for (Future<Object> payment : workers.invokeAll(payments)) {
         payment.get();
       }
-    } finally {
-      workers.shutdownNow();
     }
     invoices.completeRun(run);
   }
