@@ -8,7 +8,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** The transactions of a payment run. The database rejects them once another instance leads. */
 @Service
-@LeaderOnly(fenced = true)
+@LeaderOnly
 @Transactional
 class Invoices {
 

@@ -7,7 +7,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** The books. Each leadership writes its own journal, which is numbered by its fencing token. */
 @Service
-@LeaderOnly(fenced = true)
+@LeaderOnly
 @Transactional
 class Ledger {
 

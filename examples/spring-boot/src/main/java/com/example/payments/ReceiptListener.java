@@ -18,7 +18,7 @@ class ReceiptListener {
   }
 
   @JmsListener(destination = "receipts")
-  @LeaderOnly(fenced = true)
+  @LeaderOnly
   @Transactional
   void receive(@Header String receipt, @Payload long cents) {
     String reference = "receipt-" + receipt;

@@ -9,15 +9,12 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 
-/**
- * Defines the beans for {@code @LeaderOnly(fenced = true)}. They do not affect an application
- * without fenced methods.
- */
+/** Defines the beans for the fence of {@link LeaderOnly} methods. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({FencedDataSource.class, ConnectionHolder.class})
 class FenceConfiguration {
 
-  @Bean
+  @Bean(DataSourceFences.BEAN)
   static DataSourceFences primacyDataSourceFences(
       ConfigurableListableBeanFactory beans, Environment environment) {
     return new DataSourceFences(beans, environment);

@@ -32,6 +32,12 @@ import java.lang.annotation.Target;
  * where a thread would be interrupted. Any other work that the method hands to other threads is
  * neither awaited nor cancelled.
  *
+ * <p>If the default transaction manager uses PostgreSQL, MySQL or MariaDB, a blocking method is
+ * <em>fenced</em>: that database rejects its writes once another instance has taken over, and the
+ * method throws {@code NotLeadingException}. This covers the transactions, and the autocommit
+ * statements that change rows, on the method's own thread. Other threads must call an annotated
+ * method themselves. See {@link #fenced} and {@link #unfenced}.
+ *
  * <p>On a class, the annotation applies to every method that other beans can call, unless the
  * method has its own annotation. Spring's lifecycle methods and listeners for {@link
  * LeadershipEvent} are exempt. It also works as a meta-annotation. {@link #value} and {@link #job}
@@ -50,18 +56,20 @@ public @interface LeaderOnly {
   String value() default "";
 
   /**
-   * Whether the database rejects the method's transactions once another leader has taken over.
-   * Without fencing, a transaction can still commit late if this process freezes at the wrong
-   * moment.
-   *
-   * <p>Requires PostgreSQL, MySQL or MariaDB, and a transaction manager for a single database;
-   * otherwise the application does not start. Covers all transactions on the method's thread that
-   * use a data source bean for that database, whichever library begins them. A statement outside a
-   * transaction is only checked against the lease, and logs a warning if it changes rows. Other
-   * threads must call a fenced method themselves. If a transaction is declared read-only, that is
-   * enforced: it cannot write.
+   * Demands the fence, which the method otherwise gets only where it is available. The application
+   * then does not start unless the method blocks, and the default transaction manager uses one
+   * database with PostgreSQL, MySQL or MariaDB. The method cannot write through another transaction
+   * manager, and a transaction that is declared read-only cannot write at all. The fence also
+   * applies in tests that have a namespace of their own.
    */
   boolean fenced() default false;
+
+  /**
+   * Turns the fence off for this method. Its writes can then commit after another instance has
+   * taken over, if this process freezes or loses its lease at the wrong moment. If a fenced method
+   * calls this one, the caller's fence still applies.
+   */
+  boolean unfenced() default false;
 
   /**
    * The name under which the store records the runs of a {@code @Scheduled} method whose period is

@@ -193,9 +193,14 @@ final class FencedPoolsTest {
 
   @ParameterizedTest
   @ValueSource(classes = {RefreshedJdbc.class, RefreshedJpa.class})
-  void aRefreshedPoolWorksAndIsFenced(Class<?> application, CapturedOutput output)
-      throws Exception {
-    try (Instance instance = start(application)) {
+  void aPoolWhoseRefreshWouldSplitTransactionsIsRefused(Class<?> application) {
+    assertThat(Instance.refusal(() -> start(application).close()))
+        .contains("scoped data source", "@Primary DelegatingDataSource");
+  }
+
+  @Test
+  void behindADelegateARefreshedPoolWorksAndIsFenced(CapturedOutput output) throws Exception {
+    try (Instance instance = start(RefreshedBehindADelegate.class)) {
       Leader leader = instance.bean(Leader.class);
       LockGuard guard = instance.bean(LockGuard.class);
       var transactions = new TransactionTemplate(instance.bean(PlatformTransactionManager.class));
@@ -224,12 +229,12 @@ final class FencedPoolsTest {
 
       assertFenced(leader, List.of(insert));
       assertThat(database.queryForList("table entry")).hasSize(3);
-      assertThat(output).doesNotContain("fenced = true").contains("@Primary DelegatingDataSource");
+      assertThat(output).doesNotContain("fenced = true");
     }
   }
 
   @Test
-  void behindADelegateARefreshSplitsNoTransaction(CapturedOutput output) throws Exception {
+  void behindADelegateARefreshSplitsNoTransaction() throws Exception {
     try (Instance instance = start(RefreshedBehindADelegate.class)) {
       Leader leader = instance.bean(Leader.class);
       var transactions = new TransactionTemplate(instance.bean(PlatformTransactionManager.class));
@@ -247,7 +252,6 @@ final class FencedPoolsTest {
 
       assertFenced(leader, List.of(transfer));
       assertThat(database.queryForList("table entry")).isEmpty();
-      assertThat(output).doesNotContain("scoped data source");
     }
   }
 

@@ -84,7 +84,7 @@ public class Transfers {
     return (System.nanoTime() - begun) / 1e6 / (CONNECTIONS * EACH);
   }
 
-  @LeaderOnly
+  @LeaderOnly(unfenced = true)
   @Transactional
   long unfenced() {
     return transfer();

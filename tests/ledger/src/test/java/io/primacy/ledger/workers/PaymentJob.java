@@ -32,7 +32,7 @@ public class PaymentJob {
   }
 
   @Scheduled(fixedDelay = 1000)
-  @LeaderOnly(fenced = true)
+  @LeaderOnly
   @Transactional
   public void book() {
     long token = elections.election("payments").leadership().orElseThrow().token().value();

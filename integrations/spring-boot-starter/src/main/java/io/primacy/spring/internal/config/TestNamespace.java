@@ -11,7 +11,7 @@ import org.springframework.core.env.Environment;
  */
 public final class TestNamespace {
 
-  static final String PROPERTY = "primacy.test.isolated";
+  public static final String PROPERTY = "primacy.test.isolated";
 
   private static final int MAX_PREFIX_LENGTH = 40;
 

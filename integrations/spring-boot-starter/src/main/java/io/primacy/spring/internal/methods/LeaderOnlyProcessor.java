@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.internal.Proxies;
 import io.primacy.spring.internal.StartupException;
-import io.primacy.spring.internal.annotations.AnnotationWarnings;
 import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
 import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
 import io.primacy.spring.internal.annotations.LeaderOnlyScanner;
@@ -235,7 +234,6 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
                 + "', because Spring created it before the post-processors. Move the method to"
                 + " another bean.");
       }
-      AnnotationWarnings.of(each, type).forEach(text -> LOG.log(Level.WARNING, "{0}", text));
       if (LeaderOnlyAnnotations.isScheduled(each.method())
           && factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length == 0) {
         LOG.log(

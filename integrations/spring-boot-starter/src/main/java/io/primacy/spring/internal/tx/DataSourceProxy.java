@@ -8,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -51,28 +52,34 @@ final class DataSourceProxy implements MethodInterceptor {
           "org.springframework.");
 
   private final DataSource target;
+  private final BooleanSupplier isFenceUsed;
   private volatile boolean hasConnected;
 
-  private DataSourceProxy(DataSource target) {
+  private DataSourceProxy(DataSource target, BooleanSupplier isFenceUsed) {
     this.target = target;
+    this.isFenceUsed = isFenceUsed;
   }
 
   /**
    * Creates the proxy for a data source.
    *
+   * @param isFenceUsed while this is false, the proxy hands out the pool's own connections
    * @throws RuntimeException if the proxy cannot be created, or would not behave like the bean
    */
-  static Object of(DataSource target) {
+  static Object of(DataSource target, BooleanSupplier isFenceUsed) {
     if (!Proxy.isProxyClass(target.getClass())) {
       requireOverridable(ClassUtils.getUserClass(target));
     }
-    DataSourceProxy interceptor = new DataSourceProxy(target);
+    DataSourceProxy interceptor = new DataSourceProxy(target, isFenceUsed);
     ProxyFactory factory = new ProxyFactory(target);
     factory.setProxyTargetClass(true);
     factory.addInterface(Fenced.class);
     factory.addAdvice(interceptor);
-    // The proxy needs the target's class loader to override package-private methods.
-    Object proxy = factory.getProxy(target.getClass().getClassLoader());
+    // The proxy needs the target's class loader to override package-private methods. But the
+    // loader of a container's pool, as from JNDI, does not see the application's libraries.
+    ClassLoader loader = target.getClass().getClassLoader();
+    boolean seesStarter = loader != null && ClassUtils.isVisible(Fenced.class, loader);
+    Object proxy = factory.getProxy(seesStarter ? loader : Fenced.class.getClassLoader());
     interceptor.copyFieldsTo(proxy);
     return proxy;
   }
@@ -153,6 +160,6 @@ final class DataSourceProxy implements MethodInterceptor {
       copyFieldsTo(((ProxyMethodInvocation) call).getProxy());
       hasConnected = true;
     }
-    return FenceScope.wrap(connection);
+    return isFenceUsed.getAsBoolean() ? FenceScope.wrap(connection) : connection;
   }
 }

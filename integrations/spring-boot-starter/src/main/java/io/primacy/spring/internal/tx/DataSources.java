@@ -1,17 +1,21 @@
 package io.primacy.spring.internal.tx;
 
+import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.sql.Wrapper;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.util.ClassUtils;
 
 /**
- * Detects whether a data source connects lazily, or routes connections to different databases.
- * {@link ManagedTransactions} needs this to decide how early in a transaction it can check the
- * fence.
+ * Detects, without connecting, where a data source leads, and whether it connects lazily or routes
+ * connections to different databases.
  */
 final class DataSources {
 
@@ -29,7 +33,41 @@ final class DataSources {
           "com.mysql.",
           "org.springframework.jdbc.datasource.AbstractDriverBasedDataSource");
 
+  /* Only well-known names, because an unknown driver may lead to one of the fence's databases. */
+  private static final Pattern OTHER_DATABASE =
+      Pattern.compile(
+          "(?i)jdbc:([\\w-]+:)?(h2|hsqldb|derby|sqlite|duckdb|oracle|sqlserver|jtds|db2|as400|sap"
+              + "|firebird|firebirdsql|informix-sqli|clickhouse|snowflake):");
+
   private DataSources() {}
+
+  /** Returns whether the data source certainly leads to a database without a fence. */
+  static boolean isOtherDatabase(DataSource source) {
+    return source instanceof EmbeddedDatabase
+        || urlOf(source).filter(url -> OTHER_DATABASE.matcher(url).lookingAt()).isPresent();
+  }
+
+  /** Returns the URL without its options, which can contain a password; empty if it is unknown. */
+  static Optional<String> urlOf(DataSource source) {
+    if (source instanceof DelegatingDataSource delegating) {
+      return Optional.ofNullable(delegating.getTargetDataSource()).flatMap(DataSources::urlOf);
+    }
+    for (String name : List.of("getJdbcUrl", "getUrl", "getURL")) {
+      Method getter = ClassUtils.getMethodIfAvailable(source.getClass(), name, new Class<?>[0]);
+      try {
+        if (getter != null && getter.invoke(source) instanceof String url) {
+          return Optional.of(withoutOptions(url));
+        }
+      } catch (ReflectiveOperationException | RuntimeException e) {
+        // The getter is not accessible, or the data source is not configured yet.
+      }
+    }
+    return Optional.empty();
+  }
+
+  static String withoutOptions(String url) {
+    return url.replaceFirst("[?;].*", "");
+  }
 
   static boolean isLazy(DataSource source) {
     return unwrap(source, LazyConnectionDataSourceProxy.class) != null;

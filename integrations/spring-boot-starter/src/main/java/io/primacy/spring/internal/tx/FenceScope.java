@@ -19,11 +19,11 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * One call of a {@code @LeaderOnly(fenced = true)} method. The scope is bound to the thread while
- * the method runs, and tells each {@link FencedConnection} which tokens to check: one {@link
- * FenceEntry} for this method's election, and one for each other election whose fenced method is
- * further up the stack. The connections report rejections and lost connections back to the scope,
- * which throws {@link NotLeadingException} if the fence was the cause.
+ * One call of a fenced method. The scope is bound to the thread while the method runs, and tells
+ * each {@link FencedConnection} which tokens to check: one {@link FenceEntry} for this method's
+ * election, and one for each other election whose fenced method is further up the stack. The
+ * connections report rejections and lost connections back to the scope, which throws {@link
+ * NotLeadingException} if the fence was the cause.
  */
 public final class FenceScope implements FencedConnection.Caller {
 
@@ -45,6 +45,7 @@ public final class FenceScope implements FencedConnection.Caller {
 
   private final Leadership leadership;
   private final @Nullable Fence fence;
+  private final boolean isStrict;
   private final Consumer<String> warnings;
   private final @Nullable FenceScope outer = CURRENT.get(); // May belong to another election.
   private final List<FenceEntry> entries = new ArrayList<>();
@@ -55,8 +56,11 @@ public final class FenceScope implements FencedConnection.Caller {
 
   /**
    * @param fence null if development or a test uses a database such as H2
+   * @param isStrict whether the method has {@code fenced = true}
    */
-  FenceScope(Leadership leadership, @Nullable Fence fence, Consumer<String> warnings) {
+  FenceScope(
+      Leadership leadership, @Nullable Fence fence, boolean isStrict, Consumer<String> warnings) {
+    this.isStrict = isStrict || (outer != null && outer.isStrict);
     this.leadership = leadership;
     this.fence = fence;
     this.warnings = warnings;
@@ -132,13 +136,31 @@ public final class FenceScope implements FencedConnection.Caller {
   void requireLeases() {
     for (FenceScope scope = this; scope != null; scope = scope.outer) {
       if (!scope.isHeld()) {
-        throw NotLeadingException.during(scope.leadership.election(), scope.leadership.token());
+        NotLeadingException ended =
+            NotLeadingException.during(scope.leadership.election(), scope.leadership.token());
+        throw scope.fence == null
+            ? ended
+            : scope.fence.rejectionReporter.reportRejection(scope.leadership, ended);
       }
     }
   }
 
   boolean isHeld() {
     return leadership.isHeld();
+  }
+
+  boolean hasFence() {
+    return fence != null;
+  }
+
+  /** Returns whether this method, or one that has called it, has {@code fenced = true}. */
+  boolean isStrict() {
+    return isStrict;
+  }
+
+  @Override
+  public boolean ignoresOtherDatabases() {
+    return !isStrict;
   }
 
   @Override
@@ -161,10 +183,7 @@ public final class FenceScope implements FencedConnection.Caller {
    */
   @Override
   public SQLException refusal(FenceEntry entry, Exception reason) {
-    NotLeadingException refusal =
-        reason instanceof NotLeadingException leaseEnded
-            ? leaseEnded
-            : reportRejection(entry, reason);
+    NotLeadingException refusal = reportRejection(entry, reason);
     lastRefusal = refusal;
     throw refusal;
   }
@@ -177,7 +196,9 @@ public final class FenceScope implements FencedConnection.Caller {
 
   @Override
   public void unfenced(String warning) {
-    warnings.accept(warning);
+    if (isStrict) {
+      warnings.accept(warning);
+    }
   }
 
   @Override

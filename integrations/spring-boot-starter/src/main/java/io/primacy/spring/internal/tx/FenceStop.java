@@ -10,7 +10,10 @@ import io.primacy.spring.internal.StarterThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,11 +26,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The fence is then working as intended, so this class logs a single line, and stack traces only
  * at debug level.
  */
-final class FenceStop {
+public final class FenceStop {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.FenceStop");
 
   private static final long LOOKUP_TIMEOUT_SECONDS = 5;
+
+  private static final Set<Throwable> REPORTED =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private final LeaderElection election;
   private final JdbcFence fence;
@@ -38,6 +44,20 @@ final class FenceStop {
     this.fence = fence;
   }
 
+  /**
+   * Runs a task, and drops its exception if the fence has already logged that. A scheduler would
+   * log it again, as an error.
+   */
+  public static void runWithoutRepeating(Runnable task) {
+    try {
+      task.run();
+    } catch (NotLeadingException e) {
+      if (!REPORTED.contains(e)) {
+        throw e;
+      }
+    }
+  }
+
   /** Logs the rejection once per leadership, and returns the exception for the caller. */
   NotLeadingException reportRejection(Leadership leadership, Exception cause) {
     if (cause instanceof StaleTokenException stale
@@ -46,15 +66,23 @@ final class FenceStop {
       // node has taken over.
       return leadershipEnded(leadership, cause);
     }
-    NotLeadingException rejection = NotLeadingException.fenced(election.name(), leadership.token());
+    boolean hasLeaseEnded = cause instanceof NotLeadingException;
+    NotLeadingException rejection =
+        hasLeaseEnded
+            ? NotLeadingException.during(election.name(), leadership.token())
+            : NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
       LOG.log(
           Level.WARNING,
           "{0} Whatever the method has already committed stays.",
-          rejection.getMessage());
+          hasLeaseEnded
+              ? "The fence stopped a transaction of this node, because its leadership of '%s' has ended."
+                  .formatted(election.name())
+              : rejection.getMessage());
     }
     LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
-    rejection.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
+    rejection.setStackTrace(new StackTraceElement[0]); // For callers that log it themselves.
+    REPORTED.add(rejection);
     return rejection;
   }
 
@@ -94,6 +122,7 @@ final class FenceStop {
   private NotLeadingException leadershipEnded(Leadership leadership, Exception cause) {
     NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
     ended.initCause(cause);
+    REPORTED.add(ended);
     return ended;
   }
 

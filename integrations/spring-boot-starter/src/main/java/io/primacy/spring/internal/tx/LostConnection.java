@@ -44,7 +44,7 @@ final class LostConnection {
         evict(connection);
         return true;
       }
-      if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
+      if (Pools.isValid(connection, VALIDATION_TIMEOUT_SECONDS)) {
         return false;
       }
       Pools.abort(connection);

@@ -19,7 +19,6 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Guards each transaction of the default transaction manager in which a fenced method takes part.
@@ -33,10 +32,10 @@ import org.springframework.transaction.support.TransactionTemplate;
  * caller gets a {@link NotLeadingException}. A transaction that is already open when the fenced
  * method is called goes through {@link #guardEnclosing} instead.
  *
- * <p>Normally {@link DataSourceFences} has wrapped the data source, so the commit passes through a
- * {@link FencedConnection}. Otherwise this listener creates a <em>private wrapper</em> around the
- * connection. Spring does not know that wrapper, so {@link #beforeCommit} checks the fence through
- * it before Spring commits.
+ * <p>{@link DataSourceFences} has wrapped the data source, so the commit passes through a {@link
+ * FencedConnection}. If a lazy router hides that connection, this listener creates a <em>private
+ * wrapper</em>. Spring does not know that wrapper, so {@link #beforeCommit} checks the fence
+ * through it before Spring commits.
  */
 final class ManagedTransactions implements TransactionExecutionListener {
 
@@ -44,8 +43,6 @@ final class ManagedTransactions implements TransactionExecutionListener {
 
   private final PlatformTransactionManager manager;
   private final DataSource source;
-  // False if development or a test uses a database such as H2.
-  private final boolean hasFence;
   // Whether the data source may choose a database or schema for each connection.
   private final boolean mayRoute;
   // Whether the data source connects only when a connection is first used.
@@ -72,27 +69,23 @@ final class ManagedTransactions implements TransactionExecutionListener {
     }
   }
 
-  ManagedTransactions(FencedDatabase database) {
-    this.manager = database.manager();
-    this.source = database.source();
-    this.hasFence = database.hasFence();
+  ManagedTransactions(PlatformTransactionManager manager, DataSource source) {
+    this.manager = manager;
+    this.source = source;
     this.mayRoute = DataSources.mayRoute(source);
     this.isLazy = DataSources.isLazy(source);
   }
 
-  /** Returns whether the manager's connections come from a wrapped data source. */
-  boolean hasFencedConnections() {
-    return new TransactionTemplate(manager)
-            .execute(status -> DataSources.unwrap(holder().getConnection(), FencedConnection.class))
-        != null;
-  }
-
   /** Guards the transaction in which a fenced method is called, if there is one. */
   void guardEnclosing(FenceScope scope) throws SQLException {
-    if (!hasFence || !TransactionSynchronizationManager.isActualTransactionActive()) {
+    if (!scope.hasFence() || !TransactionSynchronizationManager.isActualTransactionActive()) {
       return;
     }
     boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    if (!scope.isStrict()) {
+      enlistIfWritable(scope, readOnly);
+      return;
+    }
     // Two kinds of transaction are guarded only if they are really open in the fence's database. A
     // read-only transaction may belong to another database. A transaction without synchronization
     // may be over, and only calling its listeners.
@@ -111,7 +104,33 @@ final class ManagedTransactions implements TransactionExecutionListener {
   }
 
   /**
-   * Guards the current transaction, normally at once, which keeps a former leader from even
+   * Has the transaction guarded at its first statement, even if that comes after the method has
+   * returned, as with JPA. Guarding now would make {@code SET TRANSACTION} fail. Whatever this
+   * skips is left to the connection, which guards each transaction that can write.
+   */
+  private void enlistIfWritable(FenceScope scope, boolean readOnly) throws SQLException {
+    if (!readOnly
+        && TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder
+        && !holder.getConnection().getAutoCommit()) {
+      fencedConnectionOf(holder, /* mustNotConnect= */ isLazy).enlist(scope, /* readOnly= */ false);
+    }
+  }
+
+  private FencedConnection fencedConnectionOf(ConnectionHolder holder, boolean mustNotConnect) {
+    Connection connection = holder.getConnection();
+    // Unwrapping would make a lazy connection connect.
+    FencedConnection fenced =
+        mustNotConnect && !(connection instanceof FencedConnection)
+            ? null
+            : DataSources.unwrap(connection, FencedConnection.class);
+    return fenced != null
+        ? fenced
+        : privateWrappers.computeIfAbsent(holder, same -> new PrivateWrapper(connection))
+            .connection;
+  }
+
+  /**
+   * Guards a strict method's transaction, normally at once, which keeps a former leader from even
    * starting its work. With a lazy routing data source, the guard is deferred, because it would
    * connect before the application has chosen the database.
    */
@@ -119,18 +138,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
     // Deferring is possible in two cases: the data source connects lazily, or the connection is
-    // itself fenced and so sees the first statement. A lazy connection must not be unwrapped,
-    // because unwrapping would make it connect.
+    // itself fenced and so sees the first statement.
     boolean deferGuard = mayRoute && (isLazy || connection instanceof FencedConnection);
-    FencedConnection fenced =
-        deferGuard && !(connection instanceof FencedConnection)
-            ? null
-            : DataSources.unwrap(connection, FencedConnection.class);
-    if (fenced == null) {
-      fenced =
-          privateWrappers.computeIfAbsent(holder, same -> new PrivateWrapper(connection))
-              .connection;
-    }
+    FencedConnection fenced = fencedConnectionOf(holder, /* mustNotConnect= */ deferGuard);
     if (connection.getAutoCommit()) {
       throw notInDatabase();
     }
@@ -168,11 +178,15 @@ final class ManagedTransactions implements TransactionExecutionListener {
   @Override
   public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
     FenceScope scope = FenceScope.current();
-    if (scope == null || !hasFence || failure != null || !transaction.isNewTransaction()) {
+    if (scope == null || !scope.hasFence() || failure != null || !transaction.isNewTransaction()) {
       return;
     }
     try {
-      guard(scope, transaction.isReadOnly());
+      if (scope.isStrict()) {
+        guard(scope, transaction.isReadOnly());
+      } else {
+        enlistIfWritable(scope, transaction.isReadOnly());
+      }
     } catch (NotLeadingException refusal) {
       // Spring resumes a suspended outer transaction after a rollback, and again after an exception
       // from this listener. So roll back and throw only if no transaction is suspended.
@@ -229,7 +243,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
    */
   private boolean handleIfConnectionLost(TransactionExecution transaction) {
     FenceScope scope = FenceScope.current();
-    if (!hasFence || scope == null || !transaction.isNewTransaction()) {
+    if (scope == null || !scope.hasFence() || !transaction.isNewTransaction()) {
       return false;
     }
     Connection connection;

@@ -118,33 +118,4 @@ final class AnnotationWarningsTest {
   void ineffectiveJobAttributesAreReportedWithoutSpringsScheduler(CapturedOutput output) {
     assertWarnings(WithOwnTimer.class, output, "WithOwnTimer.*makeUpMissed");
   }
-
-  interface Payer {
-    @LeaderOnly(fenced = true)
-    void overridden();
-  }
-
-  static class Overriding implements Payer {
-    @Override
-    @LeaderOnly
-    public void overridden() {}
-  }
-
-  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
-  @Import(Overriding.class)
-  @LeaderOnly(fenced = true)
-  static class Fenced {
-    void inherits() {}
-
-    @LeaderOnly("payments")
-    void loses() {}
-
-    @LeaderOnly(value = "payments", fenced = true)
-    void repeats() {}
-  }
-
-  @Test
-  void aMethodThatLosesItsFenceIsReported(CapturedOutput output) {
-    assertWarnings(Fenced.class, output, "loses.. is not fenced", "overridden.. is not fenced");
-  }
 }

@@ -34,7 +34,7 @@ final class DataSourceProxyTest {
         LazyConnectionDataSourceProxy.class
       })
   void noFinalFieldOfALibraryIsWritten(Class<? extends DataSource> type) {
-    Object proxy = DataSourceProxy.of(BeanUtils.instantiateClass(type));
+    Object proxy = DataSourceProxy.of(BeanUtils.instantiateClass(type), () -> true);
     ReflectionUtils.doWithFields(
         type,
         field -> assertThat(field.get(proxy)).as(field.toString()).isNull(),
@@ -46,7 +46,7 @@ final class DataSourceProxyTest {
 
   @Test
   void theApplicationCanStillReadTheFieldsOfItsOwnDataSource() {
-    Regional proxy = (Regional) DataSourceProxy.of(new Regional());
+    Regional proxy = (Regional) DataSourceProxy.of(new Regional(), () -> true);
     assertThat(proxy.regions).containsExactly("north");
     assertThat(proxy.tenants).containsExactly("shop");
     assertThat(proxy.shards).containsExactly("one");
@@ -54,7 +54,8 @@ final class DataSourceProxyTest {
 
   @Test
   void aConnectionWithOtherCredentialsIsFencedToo() throws SQLException {
-    DataSource proxy = (DataSource) DataSourceProxy.of(new DriverManagerDataSource("jdbc:h2:mem:"));
+    DataSource proxy =
+        (DataSource) DataSourceProxy.of(new DriverManagerDataSource("jdbc:h2:mem:"), () -> true);
     try (Connection connection = proxy.getConnection("auditor", "")) {
       assertThat(connection).isInstanceOf(FencedConnection.class);
     }

@@ -147,7 +147,7 @@ final class FencedConnectionsTest {
 
   @Scope("prototype")
   static class Prototype extends Leader {
-    @LeaderOnly
+    @LeaderOnly(unfenced = true)
     public void withoutFence() {}
   }
 
@@ -177,8 +177,8 @@ final class FencedConnectionsTest {
     }
   }
 
-  private void start(DataSource source, boolean canBeWrapped) {
-    chosen.set(canBeWrapped ? source : new Unwrappable(source));
+  private void start(DataSource source) {
+    chosen.set(source);
     start(WithJdbc.class);
   }
 
@@ -304,15 +304,13 @@ final class FencedConnectionsTest {
   }
 
   @Test
-  void autocommitIsWarnedAboutOnceAndEndsWithTheLease(CapturedOutput output) throws Exception {
-    start(server.dataSource(), true);
+  void autocommitWorksAndEndsWithTheLease(CapturedOutput output) throws Exception {
+    start(server.dataSource());
     insert();
     leader.work(() -> jdbc.execute("vacuum entry"));
+    leader.work(this::insert);
+    leader.work(this::insert);
     assertThat(output).doesNotContain("fenced = true");
-    leader.work(this::insert);
-    leader.work(this::insert);
-    assertThat(output)
-        .containsOnlyOnce("Leader.work has @LeaderOnly(fenced = true), but changed rows");
 
     assertStopped(() -> {
       store.loseLeadershipNow("n1");
@@ -324,7 +322,7 @@ final class FencedConnectionsTest {
 
   @Test
   void aWriteAfterTheCommitIsFenced() {
-    start(server.dataSource(), true);
+    start(server.dataSource());
     TransactionSynchronization late =
         new TransactionSynchronization() {
           @Override
@@ -338,12 +336,9 @@ final class FencedConnectionsTest {
     assertThat(rows("entry")).isZero();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void anEnclosingTransactionIsGuarded(boolean canBeWrapped, CapturedOutput output) {
-    start(server.dataSource(), canBeWrapped);
-    assertThat(output.toString().contains("cannot wrap the data source 'source'"))
-        .isEqualTo(!canBeWrapped);
+  @Test
+  void anEnclosingTransactionIsGuarded() {
+    start(server.dataSource());
     assertThatThrownBy(() ->
             inTransaction(() -> {
               // Code that holds the data source itself takes part in the same transaction.
@@ -391,28 +386,28 @@ final class FencedConnectionsTest {
 
   @Test
   void aMethodOfAnEndedLeadershipBeginsNoTransaction() throws Exception {
-    start(server.dataSource(), true);
+    start(server.dataSource());
     Callable<Object> body = () -> transactions.execute(status -> fail("It has begun."));
     long token = instance.awaitLeadership().token().value();
     ManualLeadership ended = new ManualLeadership("payments", token + 1);
     var fence =
         Fields.get(
             instance.bean(PrimacyLifecycle.class), "fencedTransactions", FencedTransactions.class);
-    assertThatThrownBy(() -> fence.call(Work.class.getMethod("run"), ended, body))
+    assertThatThrownBy(() -> fence.call(Work.class.getMethod("run"), true, ended, body))
         .as("with the entry of another leadership")
         .isInstanceOf(NotLeadingException.class);
 
     ended.expire();
     Leadership held = new ManualLeadership("reports", 1);
-    Callable<Object> nested = () -> new FenceScope(held, null, warning -> {}).call(body);
-    assertThatThrownBy(() -> new FenceScope(ended, null, warning -> {}).call(nested))
+    Callable<Object> nested = () -> new FenceScope(held, null, true, warning -> {}).call(body);
+    assertThatThrownBy(() -> new FenceScope(ended, null, true, warning -> {}).call(nested))
         .as("inside a method of another election, in a database without a fence")
         .isInstanceOf(NotLeadingException.class);
   }
 
   @Test
   void aSecondDatabaseCanBeRead(CapturedOutput output) throws Exception {
-    start(server.dataSource(), true);
+    start(server.dataSource());
     var manager = instance.context().getBean("catalogue", JdbcTransactionManager.class);
     JdbcTemplate second = new JdbcTemplate(manager.getDataSource());
     TransactionTemplate catalogue = new TransactionTemplate(manager);
@@ -437,7 +432,7 @@ final class FencedConnectionsTest {
   /* The guard is deferred if the data source may route, so it would not notice the mistake. */
   @Test
   void noMethodRunsInATransactionOfASecondDatabase() {
-    start(new DelegatingDataSource(server.dataSource()), true);
+    start(new DelegatingDataSource(server.dataSource()));
     var manager = instance.context().getBean("catalogue", JdbcTransactionManager.class);
     Work work =
         () -> {
@@ -452,7 +447,7 @@ final class FencedConnectionsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aLazyRouteIsFollowed(boolean canBeWrapped) throws Exception {
+  void aLazyRouteIsFollowed(boolean isBehindUnwrappable) throws Exception {
     AtomicReference<String> tenant = new AtomicReference<>();
     var routes =
         new AbstractRoutingDataSource() {
@@ -469,7 +464,16 @@ final class FencedConnectionsTest {
             "north",
             new DriverManagerDataSource(server.url() + "&currentSchema=north")));
     routes.afterPropertiesSet();
-    start(new LazyConnectionDataSourceProxy(routes), canBeWrapped);
+    if (isBehindUnwrappable) {
+      // The lazy proxy then hides the fenced connection until it connects.
+      chosen.set(
+          new Unwrappable(
+              new LazyConnectionDataSourceProxy(
+                  (DataSource) DataSourceProxy.of(routes, () -> true))));
+      start(WithJdbc.class);
+    } else {
+      start(new LazyConnectionDataSourceProxy(routes));
+    }
 
     leader.work(insertFor(tenant, "north"));
     assertThatThrownBy(() -> leader.work(insertFor(tenant, "south")))
@@ -497,10 +501,8 @@ final class FencedConnectionsTest {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aCommitWhoseAnswerWasLostIsNotReportedAsStopped(
-      boolean canBeWrapped, CapturedOutput output) {
+  @Test
+  void aCommitWhoseAnswerWasLostIsNotReportedAsStopped(CapturedOutput output) {
     AtomicBoolean losesAnswer = new AtomicBoolean();
     start(
         new DelegatingDataSource(server.dataSource()) {
@@ -509,8 +511,7 @@ final class FencedConnectionsTest {
             Connection real = super.getConnection();
             return losesAnswer.getAndSet(false) ? losingAnswer(real) : real;
           }
-        },
-        canBeWrapped);
+        });
     losesAnswer.set(true);
 
     assertThatThrownBy(() -> leader.work(() -> inTransaction(this::insert)))

@@ -183,6 +183,15 @@ final class MysqlTransactionsTest {
   }
 
   @Test
+  void failedWorkIsRolledBackAlthoughTheDriverTrustsItsOwnState() throws Exception {
+    try (Instance instance = start(server.mysqlUrl() + "&useLocalTransactionState=true", DIALECT)) {
+      Payments payments = instance.bean(Payments.class);
+      assertThrows(NumberFormatException.class, () -> payments.pay(() -> Long.parseLong("ten")));
+      assertEquals(List.of(), payments.list());
+    }
+  }
+
+  @Test
   void theFenceUsesTheDurabilityOfTheSettings() throws Exception {
     JdbcTemplate administrator =
         new JdbcTemplate(MysqlServer.dataSource(server.administratorUrl()));
