@@ -150,6 +150,7 @@ final class FencedTransactionsTest {
       Payments payments = instance.bean(Payments.class);
       Bookings bookings = instance.bean(Bookings.class);
       await("methods run")
+          .ignoreExceptionsInstanceOf(NotLeadingException.class)
           .until(() -> {
             payments.pay("first", () -> {});
             return bookings.list().size() == 2;
@@ -263,6 +264,7 @@ final class FencedTransactionsTest {
     try (Instance instance = Instance.start(store, "n1", JdbcApplication.class)) {
       Jobs jobs = instance.bean(Jobs.class);
       await("methods run")
+          .ignoreExceptionsInstanceOf(NotLeadingException.class)
           .until(() -> {
             jobs.nested(() -> {});
             return count(database) == 1;

@@ -118,6 +118,7 @@ final class MysqlTransactionsTest {
         Instance.start(store, "n1", Application.class, settings.toArray(String[]::new));
     instance.awaitLeadership();
     await("methods run")
+        .ignoreExceptionsInstanceOf(NotLeadingException.class)
         .until(() -> {
           instance.bean(Payments.class).payEach(() -> {});
           return !instance.bean(Bookings.class).list().isEmpty();
