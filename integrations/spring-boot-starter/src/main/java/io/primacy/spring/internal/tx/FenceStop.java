@@ -10,10 +10,7 @@ import io.primacy.spring.internal.StarterThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
-import java.util.Collections;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,14 +23,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The fence is then working as intended, so this class logs a single line, and stack traces only
  * at debug level.
  */
-public final class FenceStop {
+final class FenceStop {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.FenceStop");
 
   private static final long LOOKUP_TIMEOUT_SECONDS = 5;
-
-  private static final Set<Throwable> REPORTED =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private final LeaderElection election;
   private final JdbcFence fence;
@@ -42,20 +36,6 @@ public final class FenceStop {
   FenceStop(LeaderElection election, JdbcFence fence) {
     this.election = election;
     this.fence = fence;
-  }
-
-  /**
-   * Runs a task, and drops its exception if the fence has already logged that. A scheduler would
-   * log it again, as an error.
-   */
-  public static void runWithoutRepeating(Runnable task) {
-    try {
-      task.run();
-    } catch (NotLeadingException e) {
-      if (!REPORTED.contains(e)) {
-        throw e;
-      }
-    }
   }
 
   /** Logs the rejection once per leadership, and returns the exception for the caller. */
@@ -82,7 +62,7 @@ public final class FenceStop {
     }
     LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
     rejection.setStackTrace(new StackTraceElement[0]); // For callers that log it themselves.
-    REPORTED.add(rejection);
+    LoggedRefusals.add(rejection);
     return rejection;
   }
 
@@ -122,7 +102,7 @@ public final class FenceStop {
   private NotLeadingException leadershipEnded(Leadership leadership, Exception cause) {
     NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
     ended.initCause(cause);
-    REPORTED.add(ended);
+    LoggedRefusals.add(ended);
     return ended;
   }
 

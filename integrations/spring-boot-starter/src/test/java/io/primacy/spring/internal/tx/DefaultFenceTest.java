@@ -277,7 +277,7 @@ final class DefaultFenceTest {
   @Test
   void aWriteAfterTheLeaseLogsOneWarningThatASchedulerDoesNotRepeat(CapturedOutput output) {
     start(WithJdbc.class, server.dataSource());
-    FenceStop.runWithoutRepeating(() ->
+    LoggedRefusals.runWithoutRepeating(() ->
         leader.work(() -> {
           store.loseLeadershipNow("n1");
           insert();
@@ -285,7 +285,7 @@ final class DefaultFenceTest {
     assertThat(rows()).isZero();
     assertThat(output).containsOnlyOnce("The fence stopped a transaction");
     assertThatThrownBy(() ->
-            FenceStop.runWithoutRepeating(() -> {
+            LoggedRefusals.runWithoutRepeating(() -> {
               throw NotLeadingException.without("other");
             }))
         .isInstanceOf(NotLeadingException.class);
