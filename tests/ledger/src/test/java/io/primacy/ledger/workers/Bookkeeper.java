@@ -37,15 +37,11 @@ final class Bookkeeper implements Component {
   }
 
   @Override
-  public void stop(Activation activation, EndReason reason) throws InterruptedException {
-    worker.shutdown();
-    try {
-      if (reason.isOrderly()) {
-        worker.awaitTermination(1, TimeUnit.HOURS); // Interrupted before the stop limit.
-      }
-    } finally {
-      worker.shutdownNow();
+  public void stop(Activation activation, EndReason reason) {
+    if (!reason.isOrderly()) {
+      worker.shutdownNow(); // Another node may be the leader already.
     }
+    worker.close(); // Waits for the current transaction, even after an interrupt.
   }
 
   private void book(Activation activation, FenceEntry entry) {
