@@ -39,7 +39,7 @@ final class Instance implements AutoCloseable {
         "--server.port=0",
         "--server.error.include-message=always",
         "--server.tomcat.basedir=" + directory.resolve("tomcat").resolve(name),
-        "--logging.level.org.springframework.boot.web=info",
+        "--logging.level.org.springframework.boot.tomcat=info",
         "--spring.datasource.hikari.data-source-properties.ApplicationName=" + name);
     process = ChildProcess.start(command, log);
   }
