@@ -47,6 +47,14 @@ class AutocommitWritesTest {
     return connection -> execute(connection, sql);
   }
 
+  private static int count(ResultSet rows) throws SQLException {
+    int count = 0;
+    while (rows.next()) {
+      count++;
+    }
+    return count;
+  }
+
   abstract static class OnEveryDatabase {
     String url;
     Ledger ledger;
@@ -114,8 +122,7 @@ class AutocommitWritesTest {
               insert.addBatch();
               insert.addBatch();
               assertThat(insert.executeBatch()).containsExactly(1, 1);
-              ResultSet keys = insert.getGeneratedKeys();
-              assertThat(keys.next() && keys.next()).isTrue();
+              assertThat(count(insert.getGeneratedKeys())).isEqualTo(2);
               assertThat(insert.executeUpdate()).isEqualTo(1);
               assertThat(insert.getGeneratedKeys().next()).isTrue();
             }
@@ -201,7 +208,7 @@ class AutocommitWritesTest {
             Statement update = connection.createStatement();
             update.setFetchSize(1);
             ResultSet rows = update.executeQuery("update line set word = 'b' returning id");
-            assertThat(rows.next() && rows.next() && rows.next()).isTrue();
+            assertThat(count(rows)).isEqualTo(ledger.lines().size()).isGreaterThan(2);
             assertThat(update.getFetchSize()).isEqualTo(1);
           });
     }
