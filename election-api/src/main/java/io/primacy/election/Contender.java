@@ -55,9 +55,10 @@ public interface Contender {
   /**
    * Called when the leadership ends. Stop the work that {@link #granted} started, then return. If
    * the reason {@linkplain EndReason#isOrderly() is orderly}, finish the work while {@link
-   * Leadership#isHeld} is true. Another node can lead once this call has returned, the drain limit
-   * is over, or the lease has expired. If the reason is not orderly, the leadership has already
-   * ended.
+   * Leadership#isHeld} is true. That lasts at most for the drain limit, but a planned handover
+   * waits until this call has returned, so wait here for the work's threads. Only after a failed
+   * health check, failed work or a lost lease can another node lead sooner. If the reason is not
+   * orderly, the leadership has already ended.
    *
    * @throws Exception if stopping fails; the exception is logged, and the leadership ends in any
    *     case

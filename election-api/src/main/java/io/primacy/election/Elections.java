@@ -232,15 +232,19 @@ public interface Elections extends AutoCloseable {
    * Idempotent. Like {@link #close}, it does not wait for the work of a lease that was already
    * lost.
    *
-   * @return completes when everything is closed; never fails. Each step has a limit: two drain
-   *     limits for shards, if there are any; the drain limit and one call timeout for the
-   *     elections, two more call timeouts for the session, and one more for the client. A Raft or
-   *     Atomix voter does not wait for the store if most voters have stopped
+   * <p>Work that outlasts the drain limit, and locks that are not released by then, are logged and
+   * not waited for. Daemon threads keep the session open for them, so that no other node takes
+   * over, and close it and the store when they end.
+   *
+   * @return completes when everything is closed, or only such work remains; never fails. Each step
+   *     has a limit: two drain limits for shards, if there are any; the drain limit and one call
+   *     timeout for the elections, two more call timeouts for the session, and one more for the
+   *     client. A Raft or Atomix voter does not wait for the store if most voters have stopped
    */
   CompletionStage<Void> closeAsync();
 
   /**
-   * Closes the elections and waits until that has finished. Inside a callback it returns
+   * Closes the elections and waits for {@link #closeAsync}. Inside a callback it returns
    * immediately, because closing may wait for that callback. An interrupt ends the wait only if it
    * arrives during the call; the thread stays interrupted either way.
    *

@@ -64,7 +64,13 @@ public enum HandoverOutcome {
    */
   NO_ANSWER(
       "the leader did not answer in time; the request was cancelled, but if the leader is already"
-          + " stopping its work, the handover may still complete");
+          + " stopping its work, the handover may still complete"),
+
+  /**
+   * The leader's work has not stopped within its limit, so nobody leads for now. The handover
+   * continues as soon as that work, or its process, has ended.
+   */
+  HELD_UP("the leader's work has not stopped in time, and the next leader waits for it");
 
   private final String sentence;
 

@@ -14,7 +14,7 @@ public interface HeldLock extends AutoCloseable {
   enum End {
     RELEASED,
     /**
-     * The node has lost or closed its session, the lock's record was deleted or damaged, or a
+     * The node has lost its session or was closed, the lock's record was deleted or damaged, or a
      * {@link Pin} was abandoned. Another node may hold the keys by now.
      */
     LOST

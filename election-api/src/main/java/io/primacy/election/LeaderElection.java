@@ -99,13 +99,15 @@ public interface LeaderElection {
    *
    * @return completes when this node is neither the leader nor a candidate in the store, and no
    *     earlier write of this process can change that; fails with {@link ElectionException} if the
-   *     elections are closed first
+   *     elections are closed first, or if the work has not stopped at the drain limit. The node
+   *     then leaves as soon as the work has ended
    */
   CompletionStage<Void> withdraw();
 
   /**
-   * Hands over to another candidate. This node stops its work within the drain limit, transfers the
-   * leadership with one write, and stays a candidate.
+   * Hands over to another candidate. This node stops its work, transfers the leadership with one
+   * write, and stays a candidate. If the work outlasts the drain limit, the outcome is {@link
+   * HandoverOutcome#HELD_UP}.
    *
    * <p>If the target does not begin to lead, the next candidate follows within {@link
    * Timing#worstCaseFailover}. This node can be that candidate.

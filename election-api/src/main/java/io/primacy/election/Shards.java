@@ -86,7 +86,8 @@ public interface Shards extends AutoCloseable {
    * Idempotent. {@link Elections#close} does this too.
    *
    * @return completes when this node owns no shard of the group; never fails. If no new owner is
-   *     ready in time, the standby of the shard takes over
+   *     ready in time, the standby of the shard takes over. A worker that outlasts the drain limit
+   *     is not waited for, but its shard stays without an owner until the worker has stopped
    */
   CompletionStage<Void> closeAsync();
 

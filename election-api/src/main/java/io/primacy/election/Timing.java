@@ -20,7 +20,8 @@ import java.util.List;
  * @param margin added to the time that another node waits after a lease, to allow for clock
  *     resolution
  * @param stagger the head start that each candidate gives to the next better one
- * @param drainLimit how long a leader can take to stop its work before it hands over
+ * @param drainLimit how long a leadership lasts once its work was asked to stop. A planned handover
+ *     waits for the work beyond that
  */
 public record Timing(
     Duration lease,

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * that is only for operators.
  *
  * @param work the state of the recorded leader's work; empty if the leader does not publish it
+ * @param heldUpBy the work that has not stopped in time, and for which the next leader waits
  * @param coolDowns the cool-downs, by node name
  * @param retiredBy who marked the election as unused; empty once a candidate has joined again
  * @param onDemand whether the candidates join only for one run, as with {@code exec --once}
@@ -27,6 +28,7 @@ import java.util.OptionalLong;
 public record ElectionDetails(
     ElectionView view,
     Optional<WorkState> work,
+    Optional<String> heldUpBy,
     Map<String, CoolDown> coolDowns,
     Optional<Actor> retiredBy,
     boolean onDemand,
@@ -46,6 +48,7 @@ public record ElectionDetails(
   public static ElectionDetails of(ElectionView view) {
     return new ElectionDetails(
         view,
+        Optional.empty(),
         Optional.empty(),
         Map.of(),
         Optional.empty(),

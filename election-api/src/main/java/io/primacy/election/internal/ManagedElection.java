@@ -25,6 +25,18 @@ public interface ManagedElection {
    */
   void fail(FencingToken token, String error);
 
+  /**
+   * Reports that work has died after it was asked to stop. The next leader then waits for it no
+   * longer than the drain limit, unless the stop itself has caused the failure.
+   */
+  void failWhileStopping(FencingToken token, Throwable cause);
+
+  /**
+   * Reports whether all health checks pass. If one fails while the work is stopping, the next
+   * leader waits for that work no longer than the drain limit.
+   */
+  void reportHealth(boolean healthy);
+
   /** Records a failure without ending the leadership, for a caller that ends it in another way. */
   void noteFailure(FencingToken token, String error);
 

@@ -26,6 +26,18 @@ public interface ReportingContender extends Contender {
     return false;
   }
 
+  /** Names the work that has not stopped yet, for operators. Called on the event loop. */
+  default String describeWork() {
+    return "the contender " + getClass().getName();
+  }
+
+  /** Names the work of any contender, without running the application's code. */
+  static String describeWork(Contender contender) {
+    return contender instanceof ReportingContender reporting
+        ? reporting.describeWork()
+        : "the contender " + contender.getClass().getName();
+  }
+
   /**
    * Returns whether the last call of {@code revoked} had to end the work by force at its drain
    * limit.

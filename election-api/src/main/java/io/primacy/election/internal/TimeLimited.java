@@ -16,4 +16,12 @@ public interface TimeLimited {
    * point to {@code primacy.lifecycle}.
    */
   String sourceOfLimits();
+
+  /**
+   * Names the work that is still running, or returns an empty string. Called on the event loop, so
+   * it must neither block nor run the application's code.
+   */
+  default String runningWork() {
+    return "";
+  }
 }

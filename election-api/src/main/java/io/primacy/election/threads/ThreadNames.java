@@ -20,6 +20,11 @@ public final class ThreadNames {
     return eventLoop(node) + "-guard";
   }
 
+  /** Names the thread that keeps the JVM alive while a node with an embedded voter is open. */
+  public static String keepAlive(String node) {
+    return eventLoop(node) + "-keep-alive";
+  }
+
   /** Returns the name prefix for the threads that run the application's code. */
   public static String callbacks(String node) {
     return eventLoop(node) + "-user";

@@ -2,6 +2,7 @@ package io.primacy.election.threads;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates this module's threads and handles their failures. {@link ThreadNames} lists them.
  *
- * <p>All are daemon threads except the shutdown hook, so they never keep the JVM alive. A failure
- * is handled in one of three ways:
+ * <p>All are daemon threads, except the shutdown hook and that of {@link #keepJvmAliveUntil}. A
+ * failure is handled in one of three ways:
  *
  * <ul>
  *   <li>A thread that runs many tasks logs it and continues, see {@link #runAll}.
@@ -58,6 +59,11 @@ public final class Threads {
     Thread thread = newDaemon(name, body);
     thread.setUncaughtExceptionHandler((dead, error) -> onFailure.accept(error));
     return thread;
+  }
+
+  /** Starts a thread that is no daemon, and does nothing but wait for the stage. */
+  public static void keepJvmAliveUntil(String name, CompletionStage<?> end) {
+    Thread.ofPlatform().name(name).daemon(false).start(end.toCompletableFuture()::join);
   }
 
   /** Creates a thread for {@link Runtime#addShutdownHook}. */

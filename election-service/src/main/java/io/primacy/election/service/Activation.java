@@ -57,8 +57,10 @@ public final class Activation {
    * starts again after a delay.
    *
    * <p>Only the first call counts. After the activation {@linkplain #isCancelled was cancelled},
-   * the cause is only logged, so a late call cannot affect a later leadership. The call also counts
-   * if memory has run out, and then takes effect once memory is available again.
+   * the cause is logged, and the next leader waits for {@link Component#stop} no longer than the
+   * drain limit, unless the cause is only an interrupt, a cancellation, a rejected task or a {@code
+   * NotLeadingException}. A late call cannot affect a later leadership. The call also counts if
+   * memory has run out, and then takes effect once memory is available again.
    *
    * @param cause the failure, which is logged; operators also see the first line of its message,
    *     and of its root cause's message

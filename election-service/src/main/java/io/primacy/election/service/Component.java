@@ -32,7 +32,8 @@ public interface Component {
 
   /**
    * Stops the component and returns within the {@linkplain LifecycleSettings#stopLimit() stop
-   * limit}. The thread is interrupted shortly before the limit expires. If the reason {@linkplain
+   * limit}. The thread is interrupted shortly before the limit expires. Even then, return only once
+   * the work has ended, because a planned handover waits for this call. If the reason {@linkplain
    * EndReason#isOrderly() is orderly}, this node still leads, at most for the drain limit, and can
    * finish its work. Otherwise another node may already lead: release all resources and abandon
    * unfinished work. If the leadership began to end in an orderly way, but ran out of time before

@@ -44,6 +44,9 @@ interface LeaderWork {
     return false;
   }
 
+  /** See {@link ReportingContender#describeWork()}. Any thread may call this. */
+  String describeWork();
+
   /** See {@link ReportingContender#exceededDrainLimit}. */
   default boolean exceededDrainLimit() {
     return false;

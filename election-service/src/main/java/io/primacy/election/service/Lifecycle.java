@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An activation belongs to one fencing token. It is cancelled as soon as that leadership ends or
  * is asked to end, even while components are starting. If a start fails, the leadership ends and
- * another node can lead. Work that hangs cannot prolong a leadership.
+ * another node can lead. Work that hangs cannot prolong a leadership, but it holds up a planned
+ * handover.
  */
 final class Lifecycle implements Contender, ElectionObserver {
 
@@ -198,6 +199,11 @@ final class Lifecycle implements Contender, ElectionObserver {
       }
 
       @Override
+      public String describeWork() {
+        return work.describeWork();
+      }
+
+      @Override
       public boolean exceededDrainLimit() {
         return work.exceededDrainLimit();
       }
@@ -209,6 +215,8 @@ final class Lifecycle implements Contender, ElectionObserver {
     if (dead.isCancelled()) {
       log.write(() ->
           LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
+      Internals.election(elections, election)
+          .ifPresent(managed -> managed.failWhileStopping(dead.token(), cause));
       return;
     }
     if (!board.fail(dead.token().value(), "a component died: " + error, cause)) {
@@ -216,7 +224,10 @@ final class Lifecycle implements Contender, ElectionObserver {
     }
     Internals.election(elections, election)
         .ifPresentOrElse(
-            managed -> managed.fail(dead.token(), error),
+            managed -> {
+              managed.failWhileStopping(dead.token(), cause); // A stop may just have begun.
+              managed.fail(dead.token(), error);
+            },
             () -> elections.election(election).stepDown(Duration.ZERO));
     dead.cancel(EndReason.CONTENDER_FAILED);
   }
@@ -278,6 +289,11 @@ final class Lifecycle implements Contender, ElectionObserver {
     @Override
     public boolean hasStartLimit() {
       return contender instanceof ReportingContender reporting && reporting.hasStartLimit();
+    }
+
+    @Override
+    public String describeWork() {
+      return ReportingContender.describeWork(contender);
     }
 
     @Override

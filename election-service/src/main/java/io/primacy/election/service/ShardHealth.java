@@ -34,6 +34,7 @@ final class ShardHealth {
   }
 
   private void publish() {
+    node.ifPresent(administration -> administration.reportShardHealth(failures.isEmpty()));
     node.ifPresent(administration ->
         administration.adjustShardGroups(
             CandidacyController.healthAttributeAdjustment(failures, warning)));

@@ -123,7 +123,12 @@ class EndedRunTest {
 
   @Test
   void aStuckComponentPreventsTheNote() {
-    withoutMajority(active(open(config()), activation -> mayStop.join())::close);
+    Elections last = open(config());
+    ElectionService service = active(last, activation -> mayStop.join());
+    withoutMajority(() -> {
+      service.close();
+      endLingering(last);
+    });
 
     assertNoNote();
   }
@@ -147,8 +152,10 @@ class EndedRunTest {
               }
             });
     await().until(started::isDone);
-
-    withoutMajority(last::close);
+    withoutMajority(() -> {
+      last.close();
+      endLingering(last);
+    });
 
     assertNoNote();
   }
@@ -233,6 +240,12 @@ class EndedRunTest {
     action.run();
     haveOthersStopped = false;
     store.start();
+  }
+
+  /** A closed node keeps its session for work that is still running, until the lease expires. */
+  private void endLingering(Elections closed) {
+    expireLease(closed);
+    await().until(() -> log.contains("leaves its session open"));
   }
 
   private void expireLease(Elections node) {

@@ -79,7 +79,7 @@ class LifecycleSettingsTest {
         + election
         + "' is "
         + together
-        + "ms, longer than primacy.election.timing.drain-limit (5000ms), after which another node"
-        + " takes over anyway. Shorten it, or lengthen the drain limit.";
+        + "ms, longer than primacy.election.timing.drain-limit (5000ms), after which the"
+        + " leadership is over. Shorten it, or lengthen the drain limit.";
   }
 }

@@ -40,18 +40,13 @@ final class Bookkeeper implements Component {
   }
 
   @Override
-  public void stop(Activation activation, EndReason reason) throws InterruptedException {
-    if (reason.isOrderly()) {
-      worker.shutdown(); // The next leader waits, so finish the current entry.
-    } else {
+  public void stop(Activation activation, EndReason reason) {
+    if (!reason.isOrderly()) {
       worker.shutdownNow(); // The other node may be the leader already.
     }
-    try {
-      // Primacy interrupts this wait at the stop limit.
-      worker.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-    } finally {
-      worker.shutdownNow();
-    }
+    // The next leader waits for this method, so wait for the current entry. At the stop limit,
+    // Primacy interrupts this call, which passes the interrupt on and keeps waiting.
+    worker.close();
   }
 
   private void book(Activation activation) {

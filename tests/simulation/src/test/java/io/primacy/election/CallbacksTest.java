@@ -177,7 +177,8 @@ class CallbacksTest {
     Leadership held = lead(one.election("ledger"));
     await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 1);
     long begun = System.nanoTime();
-    get(one.election("ledger").withdraw());
+    Throwable refusal = get(one.election("ledger").withdraw().handle((_, failure) -> failure));
+    assertThat(refusal).hasMessageContaining("has not stopped");
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     assertThat(took)
         .as("ended after " + took + " ms, before the drain limit")

@@ -38,8 +38,8 @@ import java.util.function.Function;
  *
  * <ul>
  *   <li>A <em>claim</em> takes an election that has no leader, or whose leader is proven gone.
- *   <li>A <em>transfer</em> names the next leader. The leader writes it after its work has stopped,
- *       or when the drain limit is over.
+ *   <li>A <em>transfer</em> names the next leader. The leader writes it after its work has stopped.
+ *       Only after a failure does it write it at the drain limit instead.
  *   <li>A <em>release</em> names no leader. The leader writes it instead if it does not know that
  *       the best other candidate is alive, or if an operator has paused the election.
  * </ul>
@@ -169,6 +169,9 @@ public record ElectionRules(
         return new Decision.Stop(planned.get());
       }
     }
+    if (state.isHeldUp() && (state.failsOver() || lossReason(state).isPresent())) {
+      return new Decision.Continue(state.noLongerHeldUp());
+    }
     if (!state.seen()) {
       return new Decision.Read();
     }
@@ -180,7 +183,7 @@ public record ElectionRules(
       return create(state, localNode);
     }
     ElectionRecord record = state.record().get();
-    if (state.isLeader()) {
+    if (state.isLeader() || state.isHeldUp()) {
       return whileLeading(state, record, localNode);
     }
     boolean named = record.namesAsLeader(localNode.node(), localNode.incarnation());
@@ -396,7 +399,7 @@ public record ElectionRules(
         : 0;
   }
 
-  // ---- Lead: the duties of a leader besides its own work
+  // ---- Lead: the duties of a leader besides its own work, also while that holds up a handover
 
   private boolean mayBeginToLead(ElectionState state, ElectionRecord record) {
     return safety.isUnused(record.epoch(), state.usedEpoch())
@@ -431,7 +434,7 @@ public record ElectionRules(
     }
     Optional<Candidate> localCandidate = record.candidate(localNode.node());
     Decision failback =
-        localCandidate.isPresent()
+        localCandidate.isPresent() && state.isLeader()
             ? new FailbackRules(this).next(state, record, localCandidate.get())
             : Decision.WAIT;
     return failback instanceof Decision.Wait wait
@@ -472,7 +475,9 @@ public record ElectionRules(
    */
   private ElectionRecord desiredRecord(ElectionState state, ElectionRecord record, Self localNode) {
     ElectionRecord desired =
-        isRecorded(state) ? record : record.withCandidate(desiredCandidate(state, localNode));
+        isRecorded(state) || !isCandidate(state)
+            ? record
+            : record.withCandidate(desiredCandidate(state, localNode));
     Optional<Answer> answer =
         state
             .answer()

@@ -33,6 +33,8 @@ import java.util.function.Consumer;
  * @param usedEpoch the highest epoch that this process led or gave up; it never leads it again
  * @param floor the highest fencing token that a resource is known to have seen
  * @param plannedEnd the reason for a planned, orderly end of the leadership
+ * @param failsOver whether the work or a health check has failed, so that the successor does not
+ *     wait for the work beyond the drain limit
  * @param transfer how to pass leadership on, until that has happened
  * @param answer what to answer to a request in the record, until that has happened
  * @param pendingWrite the version that a write with an unknown outcome expected, while that write
@@ -53,6 +55,7 @@ record ElectionState(
     long usedEpoch,
     long floor,
     Optional<EndReason> plannedEnd,
+    boolean failsOver,
     Optional<Transfer> transfer,
     Optional<Answer> answer,
     OptionalLong pendingWrite,
@@ -72,6 +75,7 @@ record ElectionState(
           0,
           0,
           Optional.empty(),
+          /* failsOver= */ false,
           Optional.empty(),
           Optional.empty(),
           OptionalLong.empty(),
@@ -100,6 +104,8 @@ record ElectionState(
       LEADING,
       /** The session is renewed once more, then user code is asked to stop. */
       STOPPING,
+      /** The leadership is over, but its work still runs, so this node keeps the election. */
+      HELD_UP,
       /** Like {@link #NONE}, after a leadership that ended only because its work had failed. */
       FAILED
     }
@@ -168,6 +174,15 @@ record ElectionState(
     return leadership.phase() == LeadershipState.Phase.STOPPING;
   }
 
+  boolean isHeldUp() {
+    return leadership.phase() == LeadershipState.Phase.HELD_UP;
+  }
+
+  /** Returns whether the work was asked to stop, and the successor is waiting for it. */
+  boolean awaitsWork() {
+    return isStopping() || isHeldUp();
+  }
+
   /**
    * Returns the state after a read, a successful write, or a conflict that returned this content.
    */
@@ -227,6 +242,7 @@ record ElectionState(
       draft.leadership =
           new LeadershipState(LeadershipState.Phase.LEADING, epoch, incarnation, now);
       draft.usedEpoch = epoch;
+      draft.failsOver = false;
       draft.vacancy = Optional.empty();
       draft.better = Optional.empty();
       draft.answer = Optional.empty();
@@ -253,6 +269,20 @@ record ElectionState(
       draft.plannedEnd = Optional.empty();
       draft.leaderlessSince = OptionalLong.of(now);
     });
+  }
+
+  /** Returns the state after a leadership that has ended as planned, but before its work. */
+  ElectionState heldUp() {
+    return with(draft -> draft.leadership = leadership.withPhase(LeadershipState.Phase.HELD_UP));
+  }
+
+  /** Returns the state in which the successor no longer waits for the work. */
+  ElectionState noLongerHeldUp() {
+    return with(draft -> draft.leadership = leadership.withPhase(LeadershipState.Phase.NONE));
+  }
+
+  ElectionState failingOver() {
+    return failsOver ? this : with(draft -> draft.failsOver = true);
   }
 
   /** Plans an orderly end of the leadership, and how to pass it on. */
@@ -299,6 +329,7 @@ record ElectionState(
     long usedEpoch;
     long floor;
     Optional<EndReason> plannedEnd;
+    boolean failsOver;
     Optional<Transfer> transfer;
     Optional<Answer> answer;
     OptionalLong pendingWrite;
@@ -317,6 +348,7 @@ record ElectionState(
       usedEpoch = from.usedEpoch;
       floor = from.floor;
       plannedEnd = from.plannedEnd;
+      failsOver = from.failsOver;
       transfer = from.transfer;
       answer = from.answer;
       pendingWrite = from.pendingWrite;
@@ -337,6 +369,7 @@ record ElectionState(
           usedEpoch,
           floor,
           plannedEnd,
+          failsOver,
           transfer,
           answer,
           pendingWrite,

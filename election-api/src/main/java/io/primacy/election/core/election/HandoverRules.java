@@ -130,6 +130,9 @@ record HandoverRules(ElectionRules rules) {
 
   private Handover start(Handover.Waiting waiting, ElectionState state) {
     HandoverRequest request = waiting.request();
+    if (state.isHeldUp()) {
+      return ended(request, HandoverOutcome.HELD_UP);
+    }
     boolean leads = state.isLeader() && !state.isStopping() && rules.self().isPresent();
     if (!leads || state.record().isEmpty()) {
       // Only a leader records an obstacle, so this node has led since the request if one is set.
@@ -261,6 +264,10 @@ record HandoverRules(ElectionRules rules) {
   private Handover trackProgress(
       Handover.Stopping stopping, boolean wasNamed, ElectionState state) {
     HandoverRequest request = stopping.request();
+    if (state.isHeldUp()) {
+      // The wait has no limit, so the caller is told now. The transfer still follows.
+      return ended(request, HandoverOutcome.HELD_UP);
+    }
     boolean beforeDeadline = rules.now() - stopping.until() < 0;
     Optional<ElectionRecord> record = state.record();
     Optional<Holder> next = record.flatMap(ElectionRecord::holder);

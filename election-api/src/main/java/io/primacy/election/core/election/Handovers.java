@@ -99,7 +99,7 @@ final class Handovers {
    */
   Progress advance(ElectionState state, ElectionRules rules) {
     Optional<HandoverRequest> open = openRequest(state).filter(request -> !isAnswered(request));
-    if (open.isPresent() && state.isLeader() && !state.isStopping()) {
+    if (open.isPresent() && ((state.isLeader() && !state.isStopping()) || state.isHeldUp())) {
       accept(open.get(), rules.now());
     }
     ElectionState next = state;

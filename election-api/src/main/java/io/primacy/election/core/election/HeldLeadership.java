@@ -8,11 +8,18 @@ import io.primacy.election.core.safety.Lease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A leadership of this process. The event loop ends it, and any thread may query it. */
 public final class HeldLeadership implements Leadership {
+
+  /** What has become of the call of {@code granted}. */
+  private enum Grant {
+    PENDING,
+    CALLED,
+    CANCELLED
+  }
 
   private final String election;
   private final FencingToken token;
@@ -21,7 +28,7 @@ public final class HeldLeadership implements Leadership {
   private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
   private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
   private volatile boolean hasEnded; // Written by the event loop.
-  private final AtomicBoolean isGrantPending = new AtomicBoolean(true);
+  private final AtomicReference<Grant> grant = new AtomicReference<>(Grant.PENDING);
   private volatile boolean hasCallsLeft = true;
   private volatile String startError = "";
   private @Nullable EndReason endReason; // Guarded by ending.
@@ -86,12 +93,14 @@ public final class HeldLeadership implements Leadership {
     }
   }
 
-  /**
-   * Takes the pending call of {@code granted}, either to make it or to cancel it. Returns true only
-   * to the first caller.
-   */
+  /** Returns whether the caller may call {@code granted}, which it may unless that is cancelled. */
   boolean tryTakeGrant() {
-    return isGrantPending.getAndSet(false);
+    return grant.compareAndSet(Grant.PENDING, Grant.CALLED);
+  }
+
+  /** Cancels the call of {@code granted} unless it has begun, and returns whether it never will. */
+  boolean tryCancelGrant() {
+    return grant.compareAndExchange(Grant.PENDING, Grant.CANCELLED) != Grant.CALLED;
   }
 
   /**

@@ -23,6 +23,9 @@ public interface NodeScope {
     boolean isIdle();
 
     boolean leads();
+
+    /** Describes work that has not stopped in time, and for which other nodes still wait. */
+    Optional<String> overdueWork();
   }
 
   String node();

@@ -147,14 +147,15 @@ final class NoteKeeper {
   }
 
   /** Returns the rules with a snapshot of what this node has to publish now. */
-  NoteRules rules(Self self, Optional<Candidacy> candidacy, long now) {
+  NoteRules rules(Self self, Optional<Candidacy> candidacy, Optional<String> heldUpBy, long now) {
     return new NoteRules(
         self.node(),
         self.incarnation(),
         epoch,
-        isStopSlow(now) ? WorkState.STOPPING : work,
+        isStopSlow(now) || heldUpBy.isPresent() ? WorkState.STOPPING : work,
+        heldUpBy,
         succeeded,
-        /* alwaysPublishes= */ alwaysPublishes || isStartSlow(now),
+        /* alwaysPublishes= */ alwaysPublishes || isStartSlow(now) || heldUpBy.isPresent(),
         coolDown.filter(any -> backOff.remainingNanos(now) > 0),
         /* policy= */ candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
         failures.failure(),

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Operations of the application that complete when the store shows their result. */
 public final class PendingOperations {
@@ -49,8 +50,11 @@ public final class PendingOperations {
    * because the record has no room for a candidate.
    */
   public void fail(Result wanted, String reason) {
-    removeIf(operation ->
-        operation.wanted() == wanted && fail(operation, new ElectionException(reason)));
+    fail(wanted, () -> new ElectionException(reason));
+  }
+
+  void fail(Result wanted, Supplier<ElectionException> reason) {
+    removeIf(operation -> operation.wanted() == wanted && fail(operation, reason.get()));
   }
 
   public void failAll(ElectionException reason) {

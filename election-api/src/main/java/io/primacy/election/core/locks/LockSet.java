@@ -3,8 +3,7 @@ package io.primacy.election.core.locks;
 import io.primacy.election.ElectionException;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.primacy.election.spi.Excerpt;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,8 +23,6 @@ import java.util.concurrent.locks.Lock;
  * the set's buckets. Confined to the event loop, except where noted.
  */
 final class LockSet implements Locks {
-
-  private static final Logger LOG = System.getLogger(LockSet.class.getName());
 
   private final String name;
   private final LockScope scope;
@@ -203,18 +200,22 @@ final class LockSet implements Locks {
     List.copyOf(requests).forEach(request -> request.failIfWaiting(failure));
   }
 
+  void endHeldLocks() {
+    List.copyOf(requests).forEach(LockRequest::endIfGranted);
+  }
+
+  /** Describes the locks that the application has yet to release, if there are any. */
+  Optional<String> describeHeldLocks() {
+    List<String> keys =
+        requests.stream().filter(LockRequest::holdsKeys).flatMap(LockRequest::keys).toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the lock on " + Excerpt.of(String.join(", ", keys)) + " in " + name);
+  }
+
   void close() {
-    long held = requests.stream().filter(LockRequest::holdsKeys).count();
     turns.close();
     buckets.values().forEach(LockBucket::close);
     sessionLost();
-    if (held > 0) {
-      LOG.log(
-          Level.WARNING,
-          "This node closes, and ends locks that were not released within the drain limit:"
-              + " set={0} count={1}",
-          name,
-          Long.toString(held));
-    }
   }
 }

@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ public final class NodeLocks implements NodeScope.Part {
   private final LockScope scope;
   private final Map<String, LockSet> sets = new TreeMap<>(); // Guarded by itself.
   private final List<Consumer<LockUsage>> observers = new ArrayList<>(); // Guarded by sets.
+  private boolean areOverdue;
 
   /** Does not access the store before the first request. */
   public NodeLocks(Supplier<String> namespace, NodeScope node, CoreContext context) {
@@ -113,9 +115,29 @@ public final class NodeLocks implements NodeScope.Part {
     forEachSet(LockSet::sessionLost);
   }
 
-  /** Fails the waiting requests. Holders can finish their work until {@link #close}. */
+  /** Fails the waiting requests. Holders can finish their work until {@link #endHeldLocks}. */
   public void beginClosing(ElectionException failure) {
     forEachSet(set -> set.failWaiting(failure));
+  }
+
+  /**
+   * Tells the holders that their time is up. The keys stay claimed until they are released, because
+   * the work under them may still be running.
+   */
+  public void endHeldLocks() {
+    if (scope.safety().keepsSessionForHeldLocks()) {
+      areOverdue = true;
+      forEachSet(LockSet::endHeldLocks);
+    }
+  }
+
+  @Override
+  public Optional<String> overdueWork() {
+    return areOverdue
+        ? allSets().stream()
+            .flatMap(set -> set.describeHeldLocks().stream())
+            .reduce((first, second) -> first + ", " + second)
+        : Optional.empty();
   }
 
   /** Returns true if no lock is held or requested, and the store has confirmed all releases. */
@@ -144,13 +166,11 @@ public final class NodeLocks implements NodeScope.Part {
   }
 
   /**
-   * Ends all locks, which must happen before the session is closed. Their claims stay in the store,
-   * so the next holders treat these locks as lost rather than released.
+   * Stops using the store, before the session is closed. Claims whose removal is not confirmed stay
+   * in the store, so the next holders treat these locks as lost rather than released.
    */
   public void close() {
-    if (scope.safety().endsLocksBeforeTheSession()) {
-      forEachSet(LockSet::close);
-    }
+    forEachSet(LockSet::close);
   }
 
   private void forEachSet(Consumer<LockSet> action) {

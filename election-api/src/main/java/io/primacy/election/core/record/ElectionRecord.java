@@ -421,6 +421,11 @@ public record ElectionRecord(
     return holder.flatMap(leader -> notes.work(epoch));
   }
 
+  /** Returns the work of the recorded leader that holds up a handover. */
+  public Optional<String> heldUpBy() {
+    return holder.flatMap(_ -> notes.heldUpBy(epoch));
+  }
+
   /**
    * Returns a copy that is marked as retired (no longer in use). The candidates are dropped, so
    * that any node that joins cancels the retirement, whatever its release. The holder stays,

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * work token=17 state=active
+ * work token=17 state=stopping held-up-by=journal
  * cool-down node=n1 incarnation=4 cause=step-down until=1766383200000
  * policy token=17 hold-off=30000ms moves-per-hour=2
  * finished token=17
@@ -40,6 +41,7 @@ public record Notes(List<Line> lines) {
   public static final Notes NONE = new Notes(List.of());
 
   private static final String WORK = "work";
+  private static final String HELD_UP_BY = "held-up-by";
   private static final String COOL_DOWN = "cool-down";
   private static final String ON_DEMAND = "on-demand";
   private static final String FINISHED = "finished";
@@ -80,6 +82,22 @@ public record Notes(List<Line> lines) {
         ? this
         : replace(
             WORK, work.map(state -> line(WORK, TOKEN, epoch, "state", RecordFormat.word(state))));
+  }
+
+  /** Returns the work that has outlasted this epoch's leadership, and holds up the handover. */
+  Optional<String> heldUpBy(long epoch) {
+    return find(WORK, epoch).map(line -> line.values().get(HELD_UP_BY));
+  }
+
+  /** Changes the note about the work, if there is one. */
+  public Notes withHeldUpBy(long epoch, Optional<String> work) {
+    Optional<Line> present = find(WORK, epoch);
+    if (present.isEmpty() || work.equals(heldUpBy(epoch))) {
+      return this;
+    }
+    Map<String, String> values = new LinkedHashMap<>(present.get().values());
+    values.compute(HELD_UP_BY, (_, _) -> work.orElse(null));
+    return replace(WORK, Optional.of(new Line(WORK, values)));
   }
 
   /** Returns the failback setting of this epoch's leader, if it has published it. */

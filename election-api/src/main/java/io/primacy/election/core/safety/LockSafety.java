@@ -32,8 +32,8 @@ public class LockSafety {
     return status instanceof Peer.Status.Gone;
   }
 
-  /** Returns whether a closing node ends its locks before it lets other nodes take their keys. */
-  public boolean endsLocksBeforeTheSession() {
+  /** Returns whether a closing node keeps its session until all its locks are released. */
+  public boolean keepsSessionForHeldLocks() {
     return true;
   }
 

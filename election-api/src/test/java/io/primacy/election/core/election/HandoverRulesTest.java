@@ -138,6 +138,9 @@ class HandoverRulesTest {
   // ---- Which decisions are allowed
 
   private static void judge(World world, Handover after) {
+    boolean reportsHeldUp =
+        after instanceof Handover.Ended ended && ended.outcome() == HandoverOutcome.HELD_UP;
+    require(reportsHeldUp == world.state().isHeldUp(), "misreports late work", world, after);
     if (world.handover() instanceof Handover.Waiting waiting) {
       judgeStart(world, waiting, after);
     } else {
@@ -286,6 +289,7 @@ class HandoverRulesTest {
         for (ElectionRecord record : before) {
           all.add(state(Optional.of(record), Phase.LEADING));
           all.add(state(Optional.of(record), Phase.STOPPING));
+          all.add(state(Optional.of(record), Phase.HELD_UP));
         }
         ElectionRecord transferred =
             leading.transferredTo(other, 2, cause(Cause.HANDOVER), HandoverOutcome.HANDED_OVER);

@@ -63,6 +63,7 @@ public final class ExplainCommand implements Callable<Integer> {
           .work()
           .filter(work -> work != WorkState.ACTIVE)
           .ifPresent(work -> sentences.add("Its work is still " + Json.enumName(work) + "."));
+      preview.election().describeHeldUpHandover().ifPresent(sentences::add);
       sentences.addAll(preview.failedWork().describeAll());
       sentences.addAll(new LostLeaders(preview.election()).describeAll());
       preview.restartWarning().ifPresent(sentences::add);

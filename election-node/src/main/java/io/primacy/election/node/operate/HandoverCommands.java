@@ -190,16 +190,17 @@ public final class HandoverCommands {
     SuccessionPreview preview = new SuccessionPreview(operator.snapshots().election(election));
     ElectionView after = preview.view();
     boolean workFailed = start.filter(WorkStart::isBad).isPresent();
-    boolean done = outcome.isDone() && !workFailed;
+    boolean done = outcome == HandoverOutcome.HANDED_OVER && !workFailed;
     options.print(
-        (done ? "Done: " : "Not done: ")
+        (done ? "Done: " : outcome.isDone() && !workFailed ? "Too late: " : "Not done: ")
             + (workFailed ? "the leader changed, but the work did not start" : outcome.sentence())
             + ". "
             + election
             + describeLeader(preview)
             + after.token().map(token -> ", token " + token).orElse("")
             + "."
-            + start.map(work -> " " + work.describe()).orElse(""),
+            + start.map(work -> " " + work.describe()).orElse("")
+            + preview.election().describeHeldUpHandover().map(text -> " " + text).orElse(""),
         Json.successResult(election, "handover")
             .put("done", done)
             .put("outcome", outcome.name())

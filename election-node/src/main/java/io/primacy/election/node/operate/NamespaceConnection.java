@@ -374,11 +374,11 @@ final class NamespaceConnection implements AutoCloseable {
    * Waits for a handover. The timeout restarts as long as a live leader is still stopping its work.
    */
   <T> T awaitHandover(String election, CompletionStage<T> stage) {
-    return awaitHandover(election, stage, view -> {});
+    return awaitHandover(election, stage, _ -> {});
   }
 
   private <T> T awaitHandover(
-      String election, CompletionStage<T> stage, Consumer<ElectionView> onPoll) {
+      String election, CompletionStage<T> stage, Consumer<ElectionSnapshot> onPoll) {
     Timing timing = config().timing();
     CompletableFuture<Boolean> done = stage.toCompletableFuture().handle((result, failure) -> true);
     Snapshots snapshots = snapshots();
@@ -386,9 +386,10 @@ final class NamespaceConnection implements AutoCloseable {
     while (!await(
         "change the leader",
         FULL_SCAN_TIMEOUT,
-        done.copy().completeOnTimeout(false, timing.lease().toNanos(), TimeUnit.NANOSECONDS))) {
+        done.copy()
+            .completeOnTimeout(false, timing.renewEvery().toNanos(), TimeUnit.NANOSECONDS))) {
       Optional<ElectionSnapshot> found = snapshots.electionIfPossible(election);
-      found.map(ElectionSnapshot::view).ifPresent(onPoll);
+      found.ifPresent(onPoll);
       Duration lease =
           found.stream()
               .flatMap(each -> each.sessions().values().stream())
@@ -409,7 +410,10 @@ final class NamespaceConnection implements AutoCloseable {
     return await("change the leader", stage);
   }
 
-  /** Waits until a node no longer leads, polling in case the store's notification is lost. */
+  /**
+   * Waits until a node no longer leads, or its work holds up the handover. Polls, in case the
+   * store's notification is lost.
+   */
   void awaitHandoverFrom(String election, String node) {
     CompletableFuture<ElectionView> changed = new CompletableFuture<>();
     Consumer<ElectionView> check =
@@ -420,7 +424,13 @@ final class NamespaceConnection implements AutoCloseable {
         };
     Registration observing = elections.election(election).observe(check::accept);
     try {
-      awaitHandover(election, changed, check);
+      awaitHandover(
+          election,
+          changed,
+          found -> {
+            check.accept(found.view());
+            found.heldUpBy().ifPresent(_ -> changed.complete(found.view()));
+          });
     } finally {
       observing.close();
     }

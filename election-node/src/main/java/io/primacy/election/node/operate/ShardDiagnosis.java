@@ -127,7 +127,8 @@ final class ShardDiagnosis {
     List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(MAX_SHARD_FINDINGS, all.size())));
     if (shown.size() < all.size()) {
       shown.add(
-          Finding.note("shards", shards.size() + " in all have failed or are still starting"));
+          Finding.note(
+              "shards", shards.size() + " in all have failed, or are slow to start or stop"));
     }
     shards.stream()
         .flatMap(shard -> new FailedWork(shard).remedy().stream())

@@ -51,10 +51,12 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
         Math.max(sinceMillis, now - MAX_LOOK_BACK.toMillis()));
   }
 
-  /** Describes the first shard whose work fails on another node. */
+  /** Describes the first shard whose work fails on another node, or holds up its move. */
   Optional<String> failure(ClusterSnapshot snapshot) {
     List<String> failures =
-        snapshot.troubledShards().stream().flatMap(shard -> failure(shard).stream()).toList();
+        snapshot.troubledShards().stream()
+            .flatMap(shard -> shard.describeHeldUpHandover().or(() -> failure(shard)).stream())
+            .toList();
     return failures.stream()
         .findFirst()
         .map(first ->

@@ -144,6 +144,47 @@ class OperatorCommandsTest {
     assertThat(answer.out()).contains("\"without_leader_ms\":null");
   }
 
+  @Test
+  void allCommandsNameTheWorkThatHoldsUpAHandover() throws Exception {
+    CompletableFuture<Void> mayStop = new CompletableFuture<>();
+    Contender slow =
+        new Contender() {
+          @Override
+          public void granted(Leadership leadership) {}
+
+          @Override
+          public void revoked(Leadership leadership, EndReason reason) {
+            mayStop.join();
+          }
+        };
+    ElectionsConfig impatient = NodeConfig.read(config("n3", "10s", "")).elections();
+    try (Elections n3 = Elections.open(impatient.withDrainLimit(Duration.ofMillis(100)))) {
+      get(n3.election("ledger").campaign(Candidacy.plain(), slow));
+      n3.election("ledger").awaitLeadership(LIMIT);
+      campaign(n2, () -> {});
+
+      for (String command :
+          List.of(
+              "handover ledger n2 --reason test --yes",
+              "step-down ledger --reason test --yes",
+              "drain n3 --reason test --yes",
+              "status ledger",
+              "doctor")) {
+        Answer answer = run(command.split(" "));
+
+        String output = (answer.out() + answer.err()).replaceAll("\\s+", " ");
+        assertEquals(1, answer.code(), output);
+        assertThat(output).contains(slow.getClass().getName(), "kill the process of n3");
+      }
+      assertThat(run("status", "ledger", "--json").out())
+          .contains("\"held_up_by\":\"the contender");
+      mayStop.complete(null);
+      n2.election("ledger").awaitLeadership(LIMIT);
+    } finally {
+      mayStop.complete(null);
+    }
+  }
+
   /** Runs a command, and the action while its question is on the screen. */
   private Answer confirmAfter(Runnable action, String... command) {
     InputStream before = System.in;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The state of a namespace. Elections, shards and jobs are all evaluated against the same sessions
@@ -102,10 +103,12 @@ public record ClusterSnapshot(
 
   /**
    * Returns whether all records can be read, and everything that needs a leader or an owner has
-   * one.
+   * one. A node that holds up a handover does not count as a leader.
    */
   public boolean isHealthy() {
     return damaged.isEmpty()
+        && Stream.concat(elections.stream(), troubledShards.stream())
+            .allMatch(election -> election.heldUpBy().isEmpty())
         && elections.stream().allMatch(election -> election.isLed() || !election.needsLeader())
         && groups.stream()
             .flatMap(group -> group.problems().stream())

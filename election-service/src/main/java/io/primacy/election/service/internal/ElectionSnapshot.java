@@ -79,6 +79,20 @@ public record ElectionSnapshot(
     return details.work().filter(any -> isLed());
   }
 
+  /** Says which work of a live leader holds up a handover, and what to do about it. */
+  public Optional<String> describeHeldUpHandover() {
+    return heldUpBy()
+        .map(work ->
+            ("The handover of %s waits for %s, which has not stopped on %s. If that work hangs,"
+                    + " kill the process of %3$s.")
+                .formatted(name(), work, view().leader().orElseThrow().node()));
+  }
+
+  /** Returns the work of a live leader that has not stopped in time, and holds up a handover. */
+  public Optional<String> heldUpBy() {
+    return details.heldUpBy().filter(_ -> isLed());
+  }
+
   /** Returns how long the leader's work has been starting; zero if it is not. */
   public Duration startingFor() {
     return work().equals(Optional.of(WorkState.STARTING))

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * @param election the group's election, whose leader plans which member owns each shard; empty if
  *     its record is damaged
- * @param troubled the shards whose work has failed, or is slow to start
+ * @param troubled the shards whose work has failed, is slow to start, or holds up a handover
  * @param paused the shards with a pause directive, which may have expired
  */
 public record ShardGroupSnapshot(
@@ -63,10 +63,15 @@ public record ShardGroupSnapshot(
         .collect(Collectors.toSet());
   }
 
-  /** Returns how many shards have an owner and are not {@linkplain #isStarting still starting}. */
+  /**
+   * Returns how many shards have an owner whose work is neither {@linkplain #isStarting still
+   * starting} nor holding up a handover.
+   */
   public long countWorking() {
     return view.owned().values().stream().mapToLong(count -> count).sum()
-        - troubled.stream().filter(ShardGroupSnapshot::isStarting).count();
+        - troubled.stream()
+            .filter(shard -> isStarting(shard) || shard.heldUpBy().isPresent())
+            .count();
   }
 
   /** Returns whether a shard's owner is slow to start it, or repeats a start that has failed. */

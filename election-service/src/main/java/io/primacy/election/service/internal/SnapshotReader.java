@@ -87,7 +87,9 @@ public final class SnapshotReader {
 
     private void addShard(String name, ElectionDetails shard) {
       shards.put(name, shard.view());
-      if (!shard.failures().isEmpty() || shard.work().equals(Optional.of(WorkState.STARTING))) {
+      if (!shard.failures().isEmpty()
+          || shard.heldUpBy().isPresent()
+          || shard.work().equals(Optional.of(WorkState.STARTING))) {
         troubledShards.put(name, shard);
       }
       if (shard.view().directives().all().stream()

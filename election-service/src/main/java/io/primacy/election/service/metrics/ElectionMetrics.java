@@ -17,6 +17,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NodeView;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.WorkFailure;
@@ -51,7 +52,12 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionMetrics implements NodeExtension {
 
   private static final List<String> NODE_METER_PREFIXES =
-      List.of("primacy.session.", "primacy.store.", "primacy.health.", "primacy.locks.");
+      List.of(
+          "primacy.session.",
+          "primacy.store.",
+          "primacy.health.",
+          "primacy.locks.",
+          "primacy.handovers.");
 
   private final MeterRegistry registry;
   private final WorkTimers timers;
@@ -93,6 +99,7 @@ public final class ElectionMetrics implements NodeExtension {
   private void registerAll(NodeStatus node, String nodeName, List<Registration> observers) {
     labels = Tags.of("namespace", node.elections().config().namespace(), "node", nodeName);
     registerSession(node);
+    registerHeldUpHandovers(node);
     new StoreMeters(node.elections(), labels).bindTo(registry);
     observers.add(LockMeters.observe(node.elections(), registry, labels));
     node.checks().forEach(check -> registerCheck(node, check.name()));
@@ -224,6 +231,18 @@ public final class ElectionMetrics implements NodeExtension {
             TimeUnit.NANOSECONDS)
         .tags(labels)
         .description("Confirmed renewals since the session was opened.")
+        .register(registry);
+  }
+
+  private void registerHeldUpHandovers(NodeStatus node) {
+    Optional<Administration> internals = Internals.find(node.elections());
+    Gauge.builder(
+            "primacy.handovers.held.up",
+            () -> internals.map(Administration::heldUpHandovers).orElse(0L))
+        .tags(labels)
+        .description(
+            "In how many elections and shards the next leader waits for work of this node that has"
+                + " not stopped in time.")
         .register(registry);
   }
 

@@ -44,7 +44,7 @@ public final class LifecycleSection {
                     + stopLimit.toMillis()
                     + "ms is longer than primacy.election.timing.drain-limit ("
                     + drainLimit.toMillis()
-                    + "ms), after which another node takes over anyway. Shorten it, or"
+                    + "ms), after which the leadership is over. Shorten it, or"
                     + " lengthen the drain limit.");
           }
           return new LifecycleSettings(

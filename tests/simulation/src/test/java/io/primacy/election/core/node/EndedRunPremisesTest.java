@@ -13,6 +13,8 @@ import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.spi.ElectionBackend;
@@ -195,8 +197,11 @@ class EndedRunPremisesTest extends ManualNodeFixture {
     pass(1_000);
     assertThat(election.leadership()).isPresent();
     service.isStuck = true;
+    ManagedElection managed = Internals.election(voter, "ledger").orElseThrow();
+    managed.reportHealth(false); // Otherwise, the election would wait for the stuck work.
     election.withdraw();
     pass(1_000);
+    managed.reportHealth(true);
     assertThat(election.leadership()).isEmpty();
     return service;
   }

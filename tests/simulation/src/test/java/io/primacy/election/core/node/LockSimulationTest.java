@@ -137,7 +137,7 @@ class LockSimulationTest {
 
   private static final class SessionClosesFirst extends LockSafety {
     @Override
-    public boolean endsLocksBeforeTheSession() {
+    public boolean keepsSessionForHeldLocks() {
       return false;
     }
   }

@@ -53,6 +53,10 @@ final class SafetyChecker {
     return violation;
   }
 
+  long highestToken(String election) {
+    return highestToken.getOrDefault(election, 0L);
+  }
+
   Iterable<String> notes() {
     return notes;
   }
@@ -163,9 +167,21 @@ final class SafetyChecker {
         contender,
         "token " + token + " though it was told of " + contender.floor);
     expect(leadership.election().equals(contender.election), "S11", contender, "not its election");
+    checkNoWorkIsAwaited(contender);
     contender.current = leadership;
     contender.lastToken = token;
     check();
+  }
+
+  /** S22: after a planned end, the next work starts only once the former work has ended. */
+  private void checkNoWorkIsAwaited(SimulatedContender next) {
+    for (SimulatedNode node : nodes) {
+      SimulatedContender former = node.contenders.get(next.election);
+      if (former != null && former.hasStuckWork() && !operatorDeletes && !wiped) {
+        expect(
+            !former.lateWork.mustBeAwaited(), "S22", next, "starts beside the work of " + former);
+      }
+    }
   }
 
   void revoked(SimulatedContender contender, Leadership leadership, EndReason reason) {

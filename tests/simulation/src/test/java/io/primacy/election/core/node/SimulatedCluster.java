@@ -20,6 +20,9 @@ final class SimulatedCluster {
   /** Nodes that start from now on write in batches, as on an SQL store. */
   boolean batchesWrites;
 
+  /** Work that is asked to stop may go on for a while, or for ever. */
+  boolean hasSlowWork;
+
   /** The nodes that start as an {@link EarlierRelease}. */
   final Set<String> earlierRelease = new HashSet<>();
 

@@ -1,7 +1,6 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.Candidacy;
-import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
@@ -9,11 +8,13 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.spi.BatchingConnection;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.TestProvider;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -145,12 +146,22 @@ final class SimulatedNode {
     checker.note(() -> name + " closes");
     closing = true;
     FaultyMachine closed = machine;
+    List<SimulatedContender> working = List.copyOf(contenders.values());
     process
         .closeAsync()
         .thenRun(() -> {
           checker.note(() -> name + " is closed");
-          closed.kill();
+          endOnceWorkHasEnded(closed, working);
         });
+  }
+
+  /** The threads of the work can keep a process alive after it has closed its node. */
+  private void endOnceWorkHasEnded(FaultyMachine closed, List<SimulatedContender> working) {
+    if (working.stream().anyMatch(SimulatedContender::hasStuckWork)) {
+      closed.schedule(Simulation.LEASE / 2, () -> endOnceWorkHasEnded(closed, working));
+    } else {
+      closed.kill();
+    }
   }
 
   boolean isUp() {
@@ -165,7 +176,7 @@ final class SimulatedNode {
   /**
    * The application's code in one election. It reports each callback to the {@link SafetyChecker}.
    */
-  final class SimulatedContender implements Contender {
+  final class SimulatedContender implements ReportingContender {
     final String election;
     final LeaderElection handle;
     boolean campaigning; // The test wants it to be a candidate.
@@ -181,6 +192,8 @@ final class SimulatedNode {
     long lastShown;
     long floor; // Its tokens must be above this.
     boolean active; // The ledger has accepted its token.
+    long incarnation; // The session of its last leadership.
+    LateWork lateWork; // Null once all its work has ended.
 
     SimulatedContender(String election, LeaderElection handle) {
       this.election = election;
@@ -198,6 +211,7 @@ final class SimulatedNode {
     @Override
     public void granted(Leadership leadership) {
       checker.granted(this, leadership);
+      incarnation = process.session().incarnation();
       if (failing) {
         throw new IllegalStateException("thrown by a contender of the simulation");
       }
@@ -211,6 +225,14 @@ final class SimulatedNode {
     public void revoked(Leadership leadership, EndReason reason) {
       active = false;
       checker.revoked(this, leadership, reason);
+      if (cluster.hasSlowWork && cluster.scheduler.chance(0.6)) {
+        lateWork = new LateWork(cluster, SimulatedNode.this, this, leadership.token(), reason);
+      }
+    }
+
+    @Override
+    public boolean hasStuckWork() {
+      return lateWork != null;
     }
 
     /** Raises future tokens above the highest one that the ledger has seen. */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One random run of a small cluster, determined by a seed. It has three phases: random faults, a
@@ -34,7 +35,9 @@ final class Simulation {
     /** Nodes write in batches, as on an SQL store. Batches or rows are slow during the faults. */
     BATCHED_WRITES,
     /** The store loses some or all hints during the faults. */
-    LOST_HINTS
+    LOST_HINTS,
+    /** Work that is asked to stop during the faults is often slow, or hangs. */
+    SLOW_WORK
   }
 
   static final long LEASE = 200_000_000; // 200 ms, in true nanoseconds.
@@ -71,6 +74,7 @@ final class Simulation {
     this.checker = cluster.checker;
     cluster.changesLeases = scenario == Scenario.CHANGING_LEASES;
     cluster.batchesWrites = scenario == Scenario.BATCHED_WRITES;
+    cluster.hasSlowWork = scenario == Scenario.SLOW_WORK;
     store.onCommit(new CommitChecker(cluster));
     this.slowWrites = scenario == Scenario.SLOW_WRITES;
     this.losesHints = scenario == Scenario.LOST_HINTS;
@@ -116,6 +120,9 @@ final class Simulation {
     runUntil(faultsEnd);
     heal();
     runFor(CLEARING + HEALING);
+    if (cluster.hasSlowWork) {
+      requireFailoverFromHangingWork();
+    }
     if (losesHints) {
       awaitRereads(faultsEnd + REREADING);
     }
@@ -208,6 +215,31 @@ final class Simulation {
         .filter(SimulatedNode::isUp)
         .flatMap(node -> node.election(election).view().stream())
         .anyMatch(view -> view.version() != stored);
+  }
+
+  /** Work that hangs keeps an election without a leader only until something fails. */
+  private void requireFailoverFromHangingWork() {
+    cluster.hasSlowWork = false;
+    for (String election : elections) {
+      Optional<LateWork> awaited = lateWork(election).filter(LateWork::mustBeAwaited).findFirst();
+      if (awaited.isPresent() && leader(election).isEmpty()) {
+        long before = checker.highestToken(election);
+        awaited.get().injectFailure();
+        runFor(4 * LEASE);
+        if (checker.highestToken(election) == before
+            && nodes.stream().anyMatch(node -> node.mayLead(election))) {
+          checker.fail("L16: " + election + " still waits for work that hangs, after a failure");
+        }
+      }
+    }
+    elections.forEach(election -> lateWork(election).toList().forEach(LateWork::end));
+    runFor(HEALING);
+  }
+
+  private Stream<LateWork> lateWork(String election) {
+    return nodes.stream()
+        .flatMap(node -> Stream.ofNullable(node.contenders.get(election)))
+        .flatMap(contender -> Stream.ofNullable(contender.lateWork));
   }
 
   private void requireLeaders() {

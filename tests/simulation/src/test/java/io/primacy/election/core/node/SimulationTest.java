@@ -78,6 +78,15 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  void noSeedBreaksAPropertyIfWorkIsSlowOrHangs() {
+    requireSound(
+        Scenario.SLOW_WORK,
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW / 4));
+  }
+
+  @Test
   @Tag("soak")
   void noSeedBreaksAPropertyIfWritesAreBatched() {
     requireSound(
@@ -95,6 +104,7 @@ class SimulationTest {
     requireSound(Scenario.OLD_RECORDS, FEW + 1, MANY - FEW);
     requireSound(Scenario.SLOW_WRITES, FEW / 4 + 1, MANY - FEW);
     requireSound(Scenario.LOST_HINTS, FEW / 10 + 1, FEW);
+    requireSound(Scenario.SLOW_WORK, FEW / 4 + 1, MANY - FEW);
   }
 
   private static void requireSound(Scenario scenario, long first, long seeds) {

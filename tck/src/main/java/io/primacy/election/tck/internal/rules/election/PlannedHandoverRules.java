@@ -137,7 +137,7 @@ public class PlannedHandoverRules {
   }
 
   @Rule("HAND-8")
-  final void workThatDoesNotEndDelaysTheNextLeaderOnlyBriefly(TckCluster cluster) {
+  final void theNextLeaderWaitsForWorkThatOutlastsTheDrainLimit(TckCluster cluster) {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     // The callback blocks until it is released. Its timeout only has to outlast the waits below.
@@ -151,8 +151,13 @@ public class PlannedHandoverRules {
 
     a.election().withdraw();
 
+    try {
+      cluster.await("the leadership of a ends", () -> a.election().leadership().isEmpty());
+      cluster.requireNever("b becomes leader while the work of a is running", b::everLed);
+    } finally {
+      release.set(true);
+    }
     cluster.awaitLeader(b);
-    release.set(true);
   }
 
   private static long firstEventTime(TckCluster cluster, Kind kind, TestNode node) {
