@@ -37,7 +37,7 @@ final class Instance implements AutoCloseable {
     command.arguments(
         "--server.address=127.0.0.1",
         "--server.port=0",
-        "--server.error.include-message=always",
+        "--spring.web.error.include-message=always",
         "--server.tomcat.basedir=" + directory.resolve("tomcat").resolve(name),
         "--logging.level.org.springframework.boot.tomcat=info",
         "--spring.datasource.hikari.data-source-properties.ApplicationName=" + name);

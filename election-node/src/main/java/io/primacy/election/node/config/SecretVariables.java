@@ -88,7 +88,7 @@ public final class SecretVariables {
       boolean isSecret = declared.contains(key) || key.matches(UrlPasswords.KEY);
       found.addAll(inValue(String.valueOf(setting.getValue().unwrapped()), isSecret, environment));
     }
-    return found;
+    return Set.copyOf(found);
   }
 
   private static Config marks(Map<String, String> environment) {
