@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,8 +118,24 @@ public final class LeaderListeners {
   }
 
   boolean haveStopped() {
-    return managed.stream().noneMatch(ManagedListener::isStopping)
-        && stoppedByApplication.stream().noneMatch(ListenerContainer::isStopping);
+    return havePlainListenersStopped() && managed.stream().noneMatch(ManagedListener::isStopping);
+  }
+
+  /**
+   * Returns whether the stopped listeners without {@link LeaderOnly} have finished their messages.
+   * The work of the others counts as a call, and their containers may be waiting for a broker.
+   */
+  boolean havePlainListenersStopped() {
+    stoppedByApplication =
+        stoppedByApplication.stream().filter(ListenerContainer::isStopping).toList();
+    return busyPlainListeners().findAny().isEmpty();
+  }
+
+  /** Names the listeners for which {@link #havePlainListenersStopped} waits. Does not block. */
+  Stream<String> busyPlainListeners() {
+    return Stream.concat(
+        stoppedByApplication.stream().map(ListenerContainer::name),
+        adopted.values().stream().filter(ManagedListener::isStopping).map(ManagedListener::name));
   }
 
   /** Returns whether one of the containers is calling this method with a message. */

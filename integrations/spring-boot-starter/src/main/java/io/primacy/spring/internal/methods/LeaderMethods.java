@@ -16,6 +16,8 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
@@ -35,6 +37,7 @@ import org.springframework.context.ApplicationEventPublisher;
 public final class LeaderMethods {
 
   private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);
+  private static final int MAX_NAMES = 5;
 
   /** The event whose listeners this thread is running, in any election. */
   private static final ThreadLocal<@Nullable LeadershipEvent> PUBLISHING = new ThreadLocal<>();
@@ -44,6 +47,7 @@ public final class LeaderMethods {
   private final SkippedCalls skipped;
   // Null on a standby, once all work of the last leadership has ended.
   private volatile @Nullable RunningWork work;
+  private volatile @Nullable LeadershipEvent currentEvent; // Null unless its listeners are running.
 
   public LeaderMethods(String election) {
     this.election = election;
@@ -63,8 +67,19 @@ public final class LeaderMethods {
    * Begins to admit calls.
    *
    * @param maxWait how long a call may wait for the listeners of {@code Granted}
+   * @throws IllegalStateException if work of the last leadership is still running. Only a restarted
+   *     context gets here, because its new elections know nothing of that work
    */
   RunningWork beginLeading(Leadership leadership, Duration maxWait, LogWriter log) {
+    RunningWork earlier = work;
+    if (earlier != null) {
+      throw new IllegalStateException(
+          "The work of token "
+              + earlier.leadership().token()
+              + " has not ended: "
+              + describeWork()
+              + ". If it hangs, restart the application.");
+    }
     RunningWork newWork = new RunningWork(leadership, maxWait, log);
     work = newWork;
     return newWork;
@@ -78,11 +93,27 @@ public final class LeaderMethods {
   /** Runs the listeners of an event. */
   void publish(ApplicationEventPublisher events, LeadershipEvent event) {
     PUBLISHING.set(event);
+    currentEvent = event;
     try {
       events.publishEvent(event);
     } finally {
+      currentEvent = null;
       PUBLISHING.remove();
     }
+  }
+
+  /** Names the work that a handover waits for. Neither blocks nor runs the application's code. */
+  String describeWork() {
+    return Stream.of(
+            Stream.ofNullable(work).flatMap(RunningWork::names),
+            Stream.ofNullable(currentEvent)
+                .map(event -> "a listener of " + event.getClass().getSimpleName()),
+            listeners.busyPlainListeners().map(name -> "the listener " + name))
+        .flatMap(names -> names)
+        .distinct()
+        .sorted()
+        .limit(MAX_NAMES)
+        .collect(Collectors.joining(", "));
   }
 
   /** The body of a method. */
@@ -285,7 +316,8 @@ public final class LeaderMethods {
    * @return whether it ran
    */
   public boolean runScheduled(Object name, Consumer<Leadership> task) {
-    return runIfAdmitted(name, () -> Source.SCHEDULE, task);
+    // A task's toString() must not run later, on the event loop that reports the running work.
+    return runIfAdmitted(name.toString(), () -> Source.SCHEDULE, task);
   }
 
   /** Like {@link #runScheduled}, for a subscription to a method's result. */

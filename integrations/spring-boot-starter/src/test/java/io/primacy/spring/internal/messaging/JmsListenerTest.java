@@ -228,7 +228,8 @@ final class JmsListenerTest {
       Trace trace = first.bean(Trace.class);
       trace.received.get();
       try (Instance second = start("n2", application)) {
-        first.bean(LeaderElection.class).withdraw().toCompletableFuture().get();
+        first.bean(LeaderElection.class).withdraw();
+        await("the drain limit").until(() -> !first.leads());
         trace.mayBook.complete(null);
         assertBooks(second, "a", "b");
         assertThat(trace.booked).isEmpty();

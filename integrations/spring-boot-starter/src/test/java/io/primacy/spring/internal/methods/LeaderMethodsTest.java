@@ -394,6 +394,26 @@ final class LeaderMethodsTest {
   }
 
   @Test
+  void pastTheDrainLimitTheStopStillWaitsForAPlainListenerButNotForABroker() {
+    Container guarded = new Container();
+    Container plain = new Container();
+    methods.listeners().add(guarded, List.of(RUN), /* autoStartup= */ true);
+    methods.listeners().watch(List.of(() -> List.of(plain)));
+    start();
+    guarded.message = new CompletableFuture<>();
+    plain.message = new CompletableFuture<>();
+    leadership.expire(); // As at the drain limit.
+
+    Caller stop = Caller.on(OwnThread::start, this::handOver);
+
+    await("the name").until(() -> sequence.runningWork().equals("the listener of payouts"));
+    await("the wait").during(Duration.ofMillis(100)).until(() -> !stop.end().isDone());
+    plain.message.complete(true);
+    assertThat(stop.end()).succeedsWithin(Duration.ofMinutes(1));
+    guarded.message.complete(true);
+  }
+
+  @Test
   void workThatRevokedLeavesRunningIsCancelledWhenTheLeaseEnds() {
     start();
     Slow work = new Slow();
