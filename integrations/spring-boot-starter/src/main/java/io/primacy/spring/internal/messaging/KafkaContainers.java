@@ -86,6 +86,7 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
    * with a refusal. Spring then acknowledges the record before any interceptor or container's error
    * handler sees it, unless the listener has its own error handler that acknowledges manually.
    */
+  @SuppressWarnings("NullAway") // Spring accepts null from the handler, and then sends no reply.
   private static void keepRefusedRecords(
       KafkaListenerEndpointRegistry registry, MethodKafkaListenerEndpoint<?, ?> endpoint) {
     DirectFieldAccessor fields = new DirectFieldAccessor(endpoint); // There is no getter.
@@ -153,7 +154,9 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
       MessageListenerContainer container, KafkaListenerContainerFactory<?> factory) {
     Object value =
         container.getContainerProperties().getKafkaConsumerProperties().getProperty(AUTO_COMMIT);
-    if (value == null && factory instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> known) {
+    if (value == null
+        && factory instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> known
+        && known.getConsumerFactory() != null) {
       value = known.getConsumerFactory().getConfigurationProperties().get(AUTO_COMMIT);
     }
     return Boolean.parseBoolean(String.valueOf(value));
