@@ -283,7 +283,7 @@ final class HandoverOrderTest {
       Trace trace = instance.bean(Trace.class);
       Payer payer = instance.bean(Payer.class);
       await("the leadership").until(() -> serves(payer));
-      var unused = instance.bean(ThreadPoolTaskExecutor.class).submit(() -> trace.mayEnd.get());
+      var _ = instance.bean(ThreadPoolTaskExecutor.class).submit(() -> trace.mayEnd.get());
       payer.payLater("a");
       payer.later(() -> payer.later(() -> payer.later(() -> payer.pay("b"))));
 
@@ -303,7 +303,7 @@ final class HandoverOrderTest {
       Payer payer = first.bean(Payer.class);
       trace.begun.get();
       CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-      var unused = inBackground(() -> payer.ignoreInterrupts(mayEnd));
+      var _ = inBackground(() -> payer.ignoreInterrupts(mayEnd));
       await("the call").until(() -> !trace.paid.isEmpty());
       try {
         store.disconnect("n1");
