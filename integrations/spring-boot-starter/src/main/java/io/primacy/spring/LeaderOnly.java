@@ -9,20 +9,22 @@ import java.lang.annotation.Target;
 /**
  * Runs a method only while this instance leads, for example together with {@code @Scheduled}.
  *
- * <p>On the other instances, a call does nothing if the method returns {@code void}. Otherwise it
- * throws {@link io.primacy.election.NotLeadingException}. A {@code void} method also throws if a
- * Spring MVC or WebFlux controller calls it, and the client then receives the status 503.
+ * <p>On the other instances, a call throws {@link io.primacy.election.NotLeadingException}, and a
+ * controller's client receives the status 503. A {@code void} method is skipped instead if a
+ * scheduler calls it, if Spring calls it as an event listener or runner, or if it has no
+ * parameters. Nothing is skipped inside a controller or a message listener.
  *
- * <p>Before this instance hands over, it waits until running methods have returned, at most for the
- * drain limit. Meanwhile, threads to which those methods have handed work can still call annotated
- * methods.
+ * <p>A planned handover waits until running methods have returned. Meanwhile, threads to which
+ * those methods have handed work can still call annotated methods. Near the drain limit, the
+ * methods are interrupted, and after it their calls are refused.
  *
- * <p>If the leadership ends without a handover, for example because the database is down, running
- * methods are interrupted, and their callers get a {@code NotLeadingException} instead of the
- * result. Until that work has ended, a refused call throws even if its method is {@code void}.
+ * <p>A failover cannot wait. If the leadership is lost, for example because the database is down,
+ * running methods are interrupted, {@code @Retryable} begins no further attempt, and their callers
+ * get a {@code NotLeadingException} instead of the result.
  *
- * <p>While a leadership begins or ends, a call from one of the application's own threads, such as a
- * polling loop, can block until that change is complete. See {@link LeadershipEvent}.
+ * <p>While a leadership begins, a call from one of the application's own threads, such as a polling
+ * loop, waits. While it ends, such a call can throw even if a standby would skip it. See {@link
+ * LeadershipEvent}.
  *
  * <p>On a {@code @JmsListener} or {@code @KafkaListener}, the annotation starts and stops the
  * listener's container with the leadership, so that standbys receive no messages.
@@ -44,8 +46,8 @@ import java.lang.annotation.Target;
  * can contain placeholders such as <code>${reports.election}</code>.
  *
  * <p>As with {@code @Transactional}, only calls from other beans are intercepted. The application
- * fails to start if Spring's proxy cannot guard the method, for example a private method, an init
- * method or a Kotlin {@code suspend fun}.
+ * fails to start if an unguarded method of the same bean calls the method, or if Spring's proxy
+ * cannot guard it, for example a private method, an init method or a Kotlin {@code suspend fun}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.TYPE})

@@ -1,5 +1,6 @@
 package io.primacy.spring.internal.jobs;
 
+import io.primacy.spring.internal.tx.LoggedRefusals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -77,7 +78,7 @@ record SpringTask(
     return new SchedulingAwareRunnable() {
       @Override
       public void run() {
-        code.run();
+        LoggedRefusals.runWithoutRepeating(code);
       }
 
       @Override

@@ -1,5 +1,7 @@
 package io.primacy.spring.internal.methods;
 
+import io.primacy.spring.internal.tx.LoggedRefusals;
+import io.primacy.election.NotLeadingException;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.internal.Proxies;
 import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
@@ -165,7 +167,17 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
                 annotation,
                 origin,
                 () -> trackAsyncResult(proceed(call), methods, method, annotation, origin.job()));
-    return queuedCall != null ? queuedCall.run(work) : work.call();
+    try {
+      return queuedCall != null ? queuedCall.run(work) : work.call();
+    } catch (NotLeadingException e) {
+      // The caller of a void @Async method has gone, so the exception would only be logged again.
+      if (queuedCall != null
+          && method.getReturnType() == void.class
+          && LoggedRefusals.contains(e)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   /*

@@ -1,5 +1,8 @@
 package io.primacy.spring.internal.tx;
 
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.Async;
+import java.util.concurrent.Executor;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -289,6 +292,35 @@ final class DefaultFenceTest {
               throw NotLeadingException.without("other");
             }))
         .isInstanceOf(NotLeadingException.class);
+  }
+
+  static class Background {
+    @Async
+    @LeaderOnly
+    public void work(Runnable work) {
+      work.run();
+    }
+  }
+
+  @EnableAsync
+  @Import({WithJdbc.class, Background.class})
+  static class WithAsync {
+    @Bean
+    Executor taskExecutor() {
+      return Runnable::run;
+    }
+  }
+
+  @Test
+  void aRefusedAsyncMethodLogsOneWarning(CapturedOutput output) throws Exception {
+    start(WithAsync.class, server.dataSource());
+    replaceLeader();
+    int before = output.length();
+    instance.bean(Background.class).work(this::insert);
+    assertThat(output.toString().substring(before).lines())
+        .singleElement()
+        .asString()
+        .contains("WARN");
   }
 
   @Test

@@ -245,7 +245,8 @@ final class FencedTransactionsTest {
   static class WithDailyPayments {}
 
   @Test
-  void theTransactionsOfAPeriodicJobAreGuarded() throws Exception {
+  @ExtendWith(OutputCaptureExtension.class)
+  void theTransactionsOfAPeriodicJobAreGuarded(CapturedOutput output) throws Exception {
     JdbcTemplate database = new JdbcTemplate(server.dataSource());
     database.execute("create table payment_log (name text)");
     try (Instance instance =
@@ -255,6 +256,7 @@ final class FencedTransactionsTest {
       assertEquals(
           List.of("in time"), database.queryForList("select name from payment_log", String.class));
     }
+    assertThat(output).containsOnlyOnce("The fence stopped").doesNotContain("ERROR", "\tat ");
   }
 
   @Test
