@@ -68,7 +68,7 @@ class LostEntryTest {
   void theLeadershipEndsWithOneWarningAndTheNextOneWrites(String loss) throws Exception {
     List<Write> ways =
         List.of(
-            (entry, unused) -> entry.transact(connection -> ""),
+            (entry, _) -> entry.transact(connection -> ""),
             isPostgres() ? FenceEntry::guard : FenceEntry::guardUntilReleased,
             FenceEntry::guardUntilReleased,
             (entry, connection) -> {

@@ -12,13 +12,13 @@ final class RenumberingProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
   RenumberingProxy(int serverPort) throws IOException {
-    var unused = Ledger.later(() -> acceptUntilClosed(serverPort));
+    var _ = Ledger.later(() -> acceptUntilClosed(serverPort));
   }
 
   private void acceptUntilClosed(int serverPort) throws IOException {
     while (true) {
       Socket client = listener.accept();
-      var unused = Ledger.later(() -> forward(client, serverPort));
+      var _ = Ledger.later(() -> forward(client, serverPort));
     }
   }
 
@@ -39,7 +39,7 @@ final class RenumberingProxy implements AutoCloseable {
       greeting[endOfVersion + 3]++; // The id follows, with its lowest byte first.
       client.getOutputStream().write(header);
       client.getOutputStream().write(greeting);
-      var unused = Ledger.later(() -> answers.transferTo(client.getOutputStream()));
+      var _ = Ledger.later(() -> answers.transferTo(client.getOutputStream()));
       client.getInputStream().transferTo(server.getOutputStream());
     }
   }
