@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.StampedLock;
 import javax.sql.DataSource;
 
 /** The worker of docs/develop/shard-requests.md. */
@@ -34,7 +35,10 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
   private final DataSource unpooled; // The same database, login and timeouts, for the health check.
   private final Flows flows;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-  private final Map<OwnedShard, FenceEntry> entries = new ConcurrentHashMap<>();
+  private final Map<OwnedShard, Entry> entries = new ConcurrentHashMap<>();
+
+  /** Each transaction holds a read lock, so that revoked can wait for them all. */
+  private record Entry(FenceEntry fence, StampedLock inUse) {}
 
   CustomerWorker(Elections elections, DataSource database, DataSource unpooled, Flows flows) {
     this.elections = elections;
@@ -73,7 +77,8 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
 
   @Override
   public void granted(OwnedShard owned) throws Exception {
-    entries.put(owned, JdbcFence.of(database, owned.election()).enter(owned, elections));
+    FenceEntry fence = JdbcFence.of(database, owned.election()).enter(owned, elections);
+    entries.put(owned, new Entry(fence, new StampedLock()));
     List<Flow> unfinished = flows.unfinished(owned.shard());
     unfinished.forEach(flow -> owned.locks().restore(flow.id(), flow.coins()));
     owned.locks().ready(); // Until now, tryHold waits.
@@ -116,13 +121,22 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
   }
 
   private <T> T transact(OwnedShard owned, FenceEntry.Work<T> work) throws Exception {
-    FenceEntry entry = entries.get(owned);
-    if (entry == null) { // The shard has just moved.
+    Entry entry = entries.get(owned);
+    long stamp = entry == null ? 0 : entry.inUse().tryReadLock();
+    if (stamp == 0) { // The shard has just moved.
       throw NotLeadingException.before(owned.election(), owned.token());
     }
+    try {
+      return retrying(entry.fence(), work);
+    } finally {
+      entry.inUse().unlockRead(stamp);
+    }
+  }
+
+  private static <T> T retrying(FenceEntry fence, FenceEntry.Work<T> work) throws Exception {
     for (int attempt = 1; ; attempt++) {
       try {
-        return entry.transact(work);
+        return fence.transact(work);
       } catch (
           SQLException
               e) { // Deadlocks and serialization failures have a state that begins with 40.
@@ -138,6 +152,9 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
 
   @Override
   public void revoked(OwnedShard owned, EndReason reason) {
-    entries.remove(owned); // The next owner's fence deals with open transactions.
+    Entry entry = entries.remove(owned);
+    if (entry != null) {
+      entry.inUse().writeLock(); // Waits for the open transactions, and admits no more.
+    }
   }
 }
