@@ -438,7 +438,7 @@ final class TlsTest {
       requireReason("The certificate in " + certificates.file("alice") + " expired on ", alice);
       // That client may have given up before its handshake reached the voter.
       try (ElectionBackend patient = TestVoters.open("patient", alice)) {
-        var unused = patient.read(TestVoters.key("x"));
+        var _ = patient.read(TestVoters.key("x"));
         awaitLog(refusals, "its certificate CN=alice,OU=primacy-writer expired on ");
       }
     }

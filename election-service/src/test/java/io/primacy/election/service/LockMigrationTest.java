@@ -220,7 +220,7 @@ class LockMigrationTest {
   void anotherContenderStaysACandidate() {
     boolean[] oldLock = {true};
     LeaderElection election = elections.election("ledger");
-    var unused = election.campaign(Candidacy.plain());
+    var _ = election.campaign(Candidacy.plain());
     LockMigration migration = start(() -> oldLock[0]);
     time.advance(SOON);
     assertFalse(migration.isHeld());
@@ -241,7 +241,7 @@ class LockMigrationTest {
   @Tag("slow")
   void theWorkStartsWhenAnotherContenderHasLeft() {
     LeaderElection election = elections.election("ledger");
-    var unused = election.campaign(Candidacy.plain());
+    var _ = election.campaign(Candidacy.plain());
     LockMigration migration = start(() -> true);
     time.advance(SOON);
     var withdrawn = election.withdraw();
@@ -430,7 +430,7 @@ class LockMigrationTest {
             LockMigration.start(
                 elections, "ledger", Candidacy.plain(), this, this::holdsOldLock, rollout.time);
       } else if (next == Release.PRIMACY) {
-        var unused = elections.election("ledger").campaign(Candidacy.plain(), this);
+        var _ = elections.election("ledger").campaign(Candidacy.plain(), this);
       }
     }
 
@@ -466,7 +466,7 @@ class LockMigrationTest {
 
     private void await(CompletionStage<Void> end) {
       boolean[] ended = new boolean[1];
-      var unused = end.thenRun(() -> ended[0] = true);
+      var _ = end.thenRun(() -> ended[0] = true);
       rollout.time.runUntil(
           () -> {
             rollout.load();

@@ -19,7 +19,7 @@ class NodeStatusTest {
 
   private NodeStatus start() {
     Elections elections = store.elections("n1");
-    var unused = elections.election("ledger").campaign(Candidacy.plain());
+    var _ = elections.election("ledger").campaign(Candidacy.plain());
     return ElectionService.builder(elections).environment(time).build().status();
   }
 

@@ -75,7 +75,7 @@ class WorkPlacementTest {
     for (int i = 0; i < 14; i++) {
       start("worker-" + i, priority(0), "pay");
       assertLeader("worker-" + i);
-      var unused = nodes.get("worker-" + i).closeAsync();
+      var _ = nodes.get("worker-" + i).closeAsync();
       assertLeader("web");
     }
   }
@@ -85,7 +85,7 @@ class WorkPlacementTest {
   void aNodeOfAnEarlierReleaseIsNotTakenForAWorker() {
     start("web", priority(0));
     nodes.put("old", store.elections("old"));
-    var unused = nodes.get("old").election("ledger").campaign(Candidacy.plain());
+    var _ = nodes.get("old").election("ledger").campaign(Candidacy.plain());
     assertLeader("web");
   }
 
@@ -131,7 +131,7 @@ class WorkPlacementTest {
     start("new-1", priority(0), "pay", "remind");
     start("new-2", priority(0), "remind", "pay");
     store.disconnect("old");
-    var unused = nodes.get("old").closeAsync();
+    var _ = nodes.get("old").closeAsync();
     time.advance(WorkPlacement.MAX_DEPLOYMENT_TIME.plusMinutes(1));
     assertEquals(List.of(), warnings.stream().filter(text -> !text.contains("old has")).toList());
   }
@@ -141,7 +141,7 @@ class WorkPlacementTest {
   }
 
   private void set(Directive directive) {
-    var unused = nodes.get("web").operations().set("ledger", directive);
+    var _ = nodes.get("web").operations().set("ledger", directive);
   }
 
   private static Candidacy priority(int priority) {

@@ -64,7 +64,7 @@ class LauncherTest {
   }
 
   private List<String> statesOptions(String... command) throws Exception {
-    var unused = run(command);
+    var _ = run(command);
     return Files.readAllLines(options).stream().filter(each -> each.startsWith(STATES)).toList();
   }
 
@@ -251,7 +251,7 @@ class LauncherTest {
     "help demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab"
   })
   void aCommandBuildsOnlyWhatItNeeds(String command, String options) throws Exception {
-    var unused = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
+    var _ = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
 
     String maven = Files.readString(tree().resolve("arguments"));
     assertThat(maven).endsWith("-Dmaven.test.skip=true " + options + " -am package\n");

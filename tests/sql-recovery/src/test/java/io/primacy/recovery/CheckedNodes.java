@@ -102,7 +102,7 @@ final class CheckedNodes implements AutoCloseable {
     Node node = new Node(config(name, url, settings));
     nodes.add(node);
     history.add(name, ELECTION, Event.Kind.CAMPAIGNED, Event.NONE, "");
-    var unused = node.election().campaign(Candidacy.plain(), node);
+    var _ = node.election().campaign(Candidacy.plain(), node);
     return node;
   }
 

@@ -173,7 +173,7 @@ final class PostgresAdviceTest extends AdviceScenarios {
     long before;
     String report;
     try (Elections node = Elections.open(moving)) {
-      var unused = node.election(ELECTION).campaign(Candidacy.plain());
+      var _ = node.election(ELECTION).campaign(Candidacy.plain());
       before = node.election(ELECTION).awaitLeadership(Duration.ofMinutes(2)).token().value();
       failOver(standby);
       report =

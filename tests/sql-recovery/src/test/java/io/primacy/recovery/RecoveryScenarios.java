@@ -379,7 +379,7 @@ abstract class RecoveryScenarios {
   /* That of an election without a record, on a node without a memory. */
   private long firstToken(Server server, String name) throws Exception {
     LeaderElection election = cluster.start(name, url(server)).elections.election(name);
-    var unused = election.campaign(Candidacy.plain());
+    var _ = election.campaign(Candidacy.plain());
     return election.awaitLeadership(Duration.ofMinutes(2)).token().value();
   }
 

@@ -124,7 +124,7 @@ class LostVoterTest {
 
   private Elections campaign(String name) throws IOException {
     Elections node = open(name);
-    var unused = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
+    var _ = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     return node;
   }
 

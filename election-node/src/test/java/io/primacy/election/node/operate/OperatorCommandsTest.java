@@ -66,7 +66,7 @@ class OperatorCommandsTest {
     config = config("n1", "10s", logDirectory); // No node loses it on a busy machine.
     n1 = Elections.open(NodeConfig.read(config).elections());
     n2 = Elections.open(NodeConfig.read(config("n2", "10s", "")).elections());
-    var unused = get(n1.operations().election("ledger")); // The voter answers now.
+    var _ = get(n1.operations().election("ledger")); // The voter answers now.
   }
 
   @AfterEach

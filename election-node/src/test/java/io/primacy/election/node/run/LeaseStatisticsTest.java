@@ -128,7 +128,7 @@ class LeaseStatisticsTest {
 
   private static void campaign(Elections elections) {
     Contender idle = Contender.withoutWork();
-    var unused = elections.election("ledger").campaign(Candidacy.plain(), idle);
+    var _ = elections.election("ledger").campaign(Candidacy.plain(), idle);
   }
 
   private static LeaseStatistics observe(Elections elections, Path file, VirtualTime time) {

@@ -37,7 +37,7 @@ class StartupMonitorTest {
         Elections first = elections(read("1.1"), store);
         Elections second = elections(config, store)) {
       first.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
-      var unused = first.election("ledger").awaitLeadership(Duration.ofMinutes(1));
+      var _ = first.election("ledger").awaitLeadership(Duration.ofMinutes(1));
       ElectionService service =
           ElectionService.builder(second).candidate("ledger", Candidacy.plain()).build();
       service.start();
@@ -67,7 +67,7 @@ class StartupMonitorTest {
       ElectionService service =
           ElectionService.builder(elections).candidate("ledger", Candidacy.plain()).build();
       service.start();
-      var unused = elections.election("ledger").awaitLeadership(Duration.ofMinutes(1));
+      var _ = elections.election("ledger").awaitLeadership(Duration.ofMinutes(1));
       Thread monitor = monitor(service, config, events);
       try {
         store.disconnect("n1");

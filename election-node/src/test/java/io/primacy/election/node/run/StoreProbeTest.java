@@ -63,7 +63,7 @@ class StoreProbeTest {
   void aMissingRightToChangeOneOfTheRecordsIsReported() throws Exception {
     write();
     RecordKey session = new RecordKey("sessions", "n1");
-    var unused =
+    var _ =
         backend.write(session, 0, CONTENT).toCompletableFuture().get(120, TimeUnit.SECONDS);
     BackendException refusal = BackendException.refused("thrown by a test");
     ElectionBackend creatorOnly =
@@ -111,7 +111,7 @@ class StoreProbeTest {
   }
 
   private void write() throws Exception {
-    var unused = backend.write(LEDGER, 0, CONTENT).toCompletableFuture().get(120, TimeUnit.SECONDS);
+    var _ = backend.write(LEDGER, 0, CONTENT).toCompletableFuture().get(120, TimeUnit.SECONDS);
   }
 
   private Optional<StoredRecord> read(RecordKey key) throws Exception {

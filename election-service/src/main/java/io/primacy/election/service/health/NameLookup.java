@@ -63,7 +63,7 @@ final class NameLookup {
         if (JvmProxy.describe(server).isEmpty()) {
           // Not getHost(), which rejects names with an underscore.
           String authority = Objects.toString(URI.create(server).getAuthority(), "");
-          var unused = InetAddress.getAllByName(authority.replaceFirst(":\\d+$", ""));
+          var _ = InetAddress.getAllByName(authority.replaceFirst(":\\d+$", ""));
         }
       } catch (UnknownHostException | IllegalArgumentException e) {
         // The check itself will report this failure.

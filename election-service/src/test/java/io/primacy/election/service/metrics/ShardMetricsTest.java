@@ -53,7 +53,7 @@ class ShardMetricsTest {
       time.advance(Duration.ofMinutes(1));
       assertEquals(2, failures.count(), "after failed work");
 
-      var unused = shards.closeAsync();
+      var _ = shards.closeAsync();
       time.advance(Duration.ofMinutes(1));
       assertEquals(Set.of(), shards.owned());
       assertEquals(2, failures.count(), "after leaving");

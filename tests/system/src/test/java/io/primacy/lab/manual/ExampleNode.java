@@ -59,7 +59,7 @@ public abstract class ExampleNode {
   }
 
   protected void giveWay() {
-    var unused = elections.election(election()).eligible(false);
+    var _ = elections.election(election()).eligible(false);
   }
 
   protected void standBy() {

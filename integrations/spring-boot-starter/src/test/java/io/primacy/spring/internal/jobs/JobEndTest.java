@@ -135,7 +135,7 @@ final class JobEndTest {
   void aRunThatADeploymentInterruptsIsRepeatedByTheNextLeader() throws Exception {
     String drain = "primacy.election.timing.drain-limit=1s";
     try (Instance first = Instance.start(store, "n1", Application.class, THREADS, drain)) {
-      var unused = first.bean(Jobs.class).awaitAll();
+      var _ = first.bean(Jobs.class).awaitAll();
       try (Instance second = Instance.start(store, "n2", Application.class, THREADS)) {
         first.stop();
         CompletableFuture<String> end = second.bean(Jobs.class).awaitAll();

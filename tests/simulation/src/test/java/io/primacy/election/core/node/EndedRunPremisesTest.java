@@ -172,7 +172,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
     pass(1_000);
     assertThat(lock.isHeld()).isTrue();
 
-    var unused = lock.release();
+    var _ = lock.release();
     pass(1_000);
     assertThat(closed).isDone();
     assertThat(directory).isNotEmptyDirectory();

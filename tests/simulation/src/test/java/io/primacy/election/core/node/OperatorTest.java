@@ -194,7 +194,7 @@ class OperatorTest {
     leader.election("ledger").change(Candidacy.plain().withPriority(7));
     cluster.runFor(Simulation.LEASE);
     assertEquals(7, candidate("n1").map(ElectionView.Candidate::priority).orElseThrow());
-    var unused = outcome(desk.process.operations().stepDown("ledger", false, Duration.ZERO, ALICE));
+    var _ = outcome(desk.process.operations().stepDown("ledger", false, Duration.ZERO, ALICE));
 
     leader.election("ledger").change(Candidacy.plain().withPriority(8));
     cluster.runFor(Simulation.LEASE);

@@ -241,7 +241,7 @@ class PromotionSimulationTest {
     }
 
     private void liftedEpoch() {
-      var unused =
+      var _ =
           cluster.awaitLeader().node.election(ELECTION).raiseAbove(new FencingToken(1L << 40));
       cluster.run(2 * LEASE);
       assertThat(cluster.awaitLeader().leadership.token().value()).isGreaterThan(1L << 40);
@@ -367,7 +367,7 @@ class PromotionSimulationTest {
     }
 
     private void changeLeader() {
-      var unused = cluster.awaitLeader().node.election(ELECTION).stepDown(Duration.ZERO);
+      var _ = cluster.awaitLeader().node.election(ELECTION).stepDown(Duration.ZERO);
       cluster.run(LEASE / 2);
       cluster.awaitLeader();
     }

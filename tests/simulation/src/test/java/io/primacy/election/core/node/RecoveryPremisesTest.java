@@ -145,7 +145,7 @@ class RecoveryPremisesTest extends ManualNodeFixture {
   @Test
   void aClosedNodeTakesNoFurtherStep() {
     beginToWait();
-    var unused = recovering.closeAsync();
+    var _ = recovering.closeAsync();
     loop.pass(5_000); // The thread that closes the backend and the loop is late.
     database.setNeeded(true);
     loop.pass(5_000);

@@ -307,7 +307,7 @@ class RecoverySimulationTest {
     private void settle() {
       cluster.run(4 * LEASE);
       if (cluster.leader().isEmpty()) {
-        var unused = cluster.accept(gone, false);
+        var _ = cluster.accept(gone, false);
       }
       cluster.run(3 * LEASE);
     }
