@@ -29,7 +29,7 @@ class Accounts {
     Account payer = account(transfer.payer);
     Account payee = account(transfer.payee);
     if (payer.cents < transfer.cents) {
-      throw new ResponseStatusException(HttpStatus.UNPROCESSABLE_ENTITY, "Insufficient funds");
+      throw new ResponseStatusException(HttpStatus.UNPROCESSABLE_CONTENT, "Insufficient funds");
     }
     payer.cents -= transfer.cents;
     payee.cents += transfer.cents;

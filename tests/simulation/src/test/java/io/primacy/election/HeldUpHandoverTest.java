@@ -69,6 +69,7 @@ class HeldUpHandoverTest {
     public void revoked(OwnedShard shard, EndReason reason) {}
   }
 
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
   enum Plan {
     HANDOVER(test -> test.ledger(test.old).handOver("next")),
     STEP_DOWN(test -> test.next.operations().stepDown("ledger", "old", true, MINUTE, OPERATOR)),
@@ -85,6 +86,7 @@ class HeldUpHandoverTest {
     }
   }
 
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
   enum Failure {
     LEASE(test -> test.store.disconnect("old")),
     HEALTH_CHECK(test -> test.managed().reportHealth(false)),

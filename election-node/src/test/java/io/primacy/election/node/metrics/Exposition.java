@@ -52,15 +52,14 @@ public final class Exposition {
   private static void add(Metric metric, List<Sample> samples) {
     String name = metric.getName();
     Map<String, String> labels = metric.getLabels();
-    if (metric instanceof Counter counter) {
-      samples.add(new Sample(name, labels, counter.getValue()));
-    } else if (metric instanceof Gauge gauge) {
-      samples.add(new Sample(name, labels, gauge.getValue()));
-    } else if (metric instanceof Summary summary) {
-      samples.add(new Sample(name + "_count", labels, summary.getSampleCount()));
-      samples.add(new Sample(name + "_sum", labels, summary.getSampleSum()));
-    } else {
-      throw new AssertionError(name + " is of a type that nothing here has: " + metric);
+    switch (metric) {
+      case Counter counter -> samples.add(new Sample(name, labels, counter.getValue()));
+      case Gauge gauge -> samples.add(new Sample(name, labels, gauge.getValue()));
+      case Summary summary -> {
+        samples.add(new Sample(name + "_count", labels, summary.getSampleCount()));
+        samples.add(new Sample(name + "_sum", labels, summary.getSampleSum()));
+      }
+      default -> throw new AssertionError(name + " is of a type that nothing here has: " + metric);
     }
   }
 

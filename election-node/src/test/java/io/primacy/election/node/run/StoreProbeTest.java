@@ -63,8 +63,7 @@ class StoreProbeTest {
   void aMissingRightToChangeOneOfTheRecordsIsReported() throws Exception {
     write();
     RecordKey session = new RecordKey("sessions", "n1");
-    var _ =
-        backend.write(session, 0, CONTENT).toCompletableFuture().get(120, TimeUnit.SECONDS);
+    var _ = backend.write(session, 0, CONTENT).toCompletableFuture().get(120, TimeUnit.SECONDS);
     BackendException refusal = BackendException.refused("thrown by a test");
     ElectionBackend creatorOnly =
         new ElectionBackend() {

@@ -43,8 +43,7 @@ class DeclarationsTest {
   }
 
   private static List<String> losses(Class<?> changed) throws Exception {
-    return new InventoryFile(entries(Released.class))
-        .losses(entries(changed), Inventory.API);
+    return new InventoryFile(entries(Released.class)).losses(entries(changed), Inventory.API);
   }
 
   private static Set<Entry> entries(Class<?> type) throws Exception {

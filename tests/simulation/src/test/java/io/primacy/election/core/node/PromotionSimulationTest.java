@@ -241,8 +241,7 @@ class PromotionSimulationTest {
     }
 
     private void liftedEpoch() {
-      var _ =
-          cluster.awaitLeader().node.election(ELECTION).raiseAbove(new FencingToken(1L << 40));
+      var _ = cluster.awaitLeader().node.election(ELECTION).raiseAbove(new FencingToken(1L << 40));
       cluster.run(2 * LEASE);
       assertThat(cluster.awaitLeader().leadership.token().value()).isGreaterThan(1L << 40);
       lostRegions();
