@@ -8,6 +8,7 @@ import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ class HeldUpHandoverTest {
   private static final Actor OPERATOR = new Actor("operator", "maintenance");
   private static final String WORK = "the contender " + SlowWork.class.getName();
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Elections old = store.elections("old");
   private final Elections next = store.elections("next");

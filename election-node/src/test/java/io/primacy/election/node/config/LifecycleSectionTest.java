@@ -52,8 +52,8 @@ class LifecycleSectionTest {
     assertEquals(
         List.of(
             "node.conf:4: primacy.lifecycle.stop-limit = 4000ms is longer than"
-                + " primacy.election.timing.drain-limit (3000ms), after which another node takes over"
-                + " anyway. Shorten it, or lengthen the drain limit."),
+                + " primacy.election.timing.drain-limit (3000ms), after which the leadership is over"
+                + ". Shorten it, or lengthen the drain limit."),
         problems("lifecycle { stop-limit = 4s }"));
   }
 
