@@ -16,10 +16,10 @@ public interface OwnedShard extends Leadership {
    * the shard again after a delay.
    *
    * <p>Only the first call counts. Once the ownership is {@linkplain #ending ending}, the cause is
-   * logged, and the next owner waits for {@code revoked} no longer than the drain limit, unless the
-   * cause is only an interrupt, a cancellation, a rejected task or a {@link NotLeadingException}. A
-   * late call cannot affect a later ownership. Any thread may call this, and it does not wait for
-   * {@code revoked}.
+   * only logged, because a stop often makes work throw. But past the drain limit, the next owner
+   * stops waiting for {@code revoked}, unless the cause is an interrupt, a closed connection, a
+   * cancelled or rejected task, or a {@link NotLeadingException}. A late call cannot affect a later
+   * ownership. Any thread may call this, and it does not wait for {@code revoked}.
    *
    * @param cause the failure, which is logged; operators also see the first line of its message and
    *     of its root cause's message

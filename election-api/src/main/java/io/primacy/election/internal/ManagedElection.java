@@ -26,8 +26,8 @@ public interface ManagedElection {
   void fail(FencingToken token, String error);
 
   /**
-   * Reports that work has died after it was asked to stop. The next leader then waits for it no
-   * longer than the drain limit, unless the stop itself has caused the failure.
+   * Reports that work has died after it was asked to stop. If it holds up a handover, the next
+   * leader stops waiting for it, unless the stop itself has caused the failure.
    */
   void failWhileStopping(FencingToken token, Throwable cause);
 
@@ -36,6 +36,12 @@ public interface ManagedElection {
    * leader waits for that work no longer than the drain limit.
    */
   void reportHealth(boolean healthy);
+
+  /**
+   * Returns whether this leadership is over, but no other node can lead because its work has yet to
+   * stop. Does not block.
+   */
+  boolean holdsUpHandover(FencingToken token);
 
   /** Records a failure without ending the leadership, for a caller that ends it in another way. */
   void noteFailure(FencingToken token, String error);

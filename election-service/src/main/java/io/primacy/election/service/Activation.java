@@ -57,10 +57,11 @@ public final class Activation {
    * starts again after a delay.
    *
    * <p>Only the first call counts. After the activation {@linkplain #isCancelled was cancelled},
-   * the cause is logged, and the next leader waits for {@link Component#stop} no longer than the
-   * drain limit, unless the cause is only an interrupt, a cancellation, a rejected task or a {@code
-   * NotLeadingException}. A late call cannot affect a later leadership. The call also counts if
-   * memory has run out, and then takes effect once memory is available again.
+   * the cause is only logged, because a stop often makes work throw. But past the drain limit, the
+   * next leader stops waiting for {@link Component#stop}, unless the cause is an interrupt, a
+   * closed connection, a cancelled or rejected task, or a {@code NotLeadingException}. A late call
+   * cannot affect a later leadership. The call also counts if memory has run out, and then takes
+   * effect once memory is available again.
    *
    * @param cause the failure, which is logged; operators also see the first line of its message,
    *     and of its root cause's message

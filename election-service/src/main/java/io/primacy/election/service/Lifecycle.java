@@ -224,10 +224,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     }
     Internals.election(elections, election)
         .ifPresentOrElse(
-            managed -> {
-              managed.failWhileStopping(dead.token(), cause); // A stop may just have begun.
-              managed.fail(dead.token(), error);
-            },
+            managed -> managed.fail(dead.token(), error),
             () -> elections.election(election).stepDown(Duration.ZERO));
     dead.cancel(EndReason.CONTENDER_FAILED);
   }

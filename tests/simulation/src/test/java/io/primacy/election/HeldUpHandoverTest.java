@@ -9,6 +9,7 @@ import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
 import io.primacy.testing.Seeds;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A planned handover waits for work that outlasts the drain limit, and a failover does not. */
 class HeldUpHandoverTest {
@@ -183,15 +185,47 @@ class HeldUpHandoverTest {
   }
 
   @Test
-  void anInterruptOrARefusalIsNoFailureOfTheWork() {
+  void onlyTheLatestLeadershipHoldsUpAndOnlyWithinItsLease() {
     leadWithAStandby();
+    FencingToken token = granted.getFirst().token();
     ledger(old).withdraw();
     time.advance(MINUTE);
-    FencingToken token = granted.getFirst().token();
+    assertThat(managed().holdsUpHandover(token)).isTrue();
+    assertThat(managed().holdsUpHandover(new FencingToken(token.value() + 1))).isFalse();
 
+    store.freeze("old", MINUTE);
+    time.advance(SimulatedStore.LEASE);
+
+    assertThat(managed().holdsUpHandover(token)).isFalse();
+  }
+
+  @Test
+  void whatTheStopCausesIsNoFailureOfTheWork() {
+    leadWithAStandby();
+    FencingToken token = granted.getFirst().token();
+    ledger(old).withdraw();
+    time.advance(MOMENT);
+    managed().failWhileStopping(token, new IllegalStateException("the consumer is closed"));
+    time.advance(MINUTE);
+
+    managed().failWhileStopping(token, new SocketException("Closed by interrupt"));
     managed().failWhileStopping(token, new CompletionException(new InterruptedException()));
     managed().failWhileStopping(token, NotLeadingException.before("ledger", token));
 
+    time.advance(MINUTE);
+    assertThat(ledger(next).leadership()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 60})
+  void rulingOutTheTokenEndsTheLeadershipButNotTheWait(int seconds) {
+    leadWithAStandby();
+    ledger(old).withdraw();
+    time.advance(Duration.ofSeconds(seconds));
+
+    await(ledger(old).raiseAbove(granted.getFirst().token()));
+
+    assertThat(granted.getFirst().isHeld()).isFalse();
     time.advance(MINUTE);
     assertThat(ledger(next).leadership()).isEmpty();
   }

@@ -169,7 +169,7 @@ public record ElectionRules(
         return new Decision.Stop(planned.get());
       }
     }
-    if (state.isHeldUp() && (state.failsOver() || lossReason(state).isPresent())) {
+    if (state.isHeldUp() && (state.failsOver() || lossOfElection(state).isPresent())) {
       return new Decision.Continue(state.noLongerHeldUp());
     }
     if (!state.seen()) {
@@ -206,6 +206,14 @@ public record ElectionRules(
   // ---- When a leadership ends
 
   private Optional<EndReason> lossReason(ElectionState state) {
+    Optional<EndReason> lost = lossOfElection(state);
+    return lost.isPresent() || safety.isAboveFloor(state.leadership().epoch(), state.floor())
+        ? lost
+        : Optional.of(EndReason.SUPERSEDED);
+  }
+
+  /** Returns why the record no longer keeps other nodes from leading, if that is so. */
+  private Optional<EndReason> lossOfElection(ElectionState state) {
     long incarnation = state.leadership().incarnation();
     if (self.isEmpty() || self.get().incarnation() != incarnation) {
       return Optional.of(EndReason.LEASE_EXPIRED);
@@ -216,8 +224,7 @@ public record ElectionRules(
     ElectionRecord record = state.record().get();
     boolean leads =
         record.namesAsLeader(self.get().node(), incarnation)
-            && record.epoch() == state.leadership().epoch()
-            && safety.isAboveFloor(record.epoch(), state.floor());
+            && record.epoch() == state.leadership().epoch();
     return leads ? Optional.empty() : Optional.of(EndReason.SUPERSEDED);
   }
 

@@ -70,6 +70,13 @@ public final class HeldLeadership implements Leadership {
     return ended.minimalCompletionStage();
   }
 
+  /**
+   * Returns whether the session of this leadership is still valid, which outlasts a planned end.
+   */
+  boolean hasLease() {
+    return lease.holds();
+  }
+
   Contender contender() {
     return contender;
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A planned handover that waits for work which has not stopped in time. This class tells the
  * operator, and makes the election look at the work again. Confined to the event loop, except for
- * {@link #work}.
+ * {@link #work} and {@link #isInForceFor}.
  *
  * <p>At the drain limit, the leadership ends, but its work may still be running: an interrupt does
  * not end a query. A successor would then do the same work a second time. So the record keeps
@@ -24,14 +24,18 @@ final class HeldUpHandover {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final String node;
+  private final HeldLeadership leadership;
   private final String election;
   private final CoreContext context;
   private final Timer nextCheck;
   private volatile String work;
+  private boolean isLogged;
 
-  HeldUpHandover(String node, String election, String work, CoreContext context, Runnable check) {
+  HeldUpHandover(
+      String node, HeldLeadership leadership, String work, CoreContext context, Runnable check) {
     this.node = node;
-    this.election = election;
+    this.leadership = leadership;
+    this.election = leadership.election();
     this.work = work;
     this.context = context;
     this.nextCheck = context.timer(check);
@@ -42,19 +46,23 @@ final class HeldUpHandover {
     return work;
   }
 
+  boolean isInForceFor(long epoch) {
+    return leadership.token().value() == epoch && leadership.hasLease();
+  }
+
   String message() {
     return ("%s cannot hand over %s, because %s has not stopped. No other node leads until that"
             + " work has ended. If it hangs, take a thread dump, and kill this process.")
         .formatted(node, election, work);
   }
 
-  void logBeginning() {
-    LOG.log(Level.WARNING, message());
-  }
-
   void continueWith(String runningWork) {
     work = runningWork;
     nextCheck.setNoLaterThan(context.now() + CHECK_INTERVAL_NANOS);
+    if (!isLogged) {
+      isLogged = true;
+      LOG.log(Level.WARNING, message());
+    }
   }
 
   void end(boolean hasWorkEnded) {

@@ -2,7 +2,8 @@ package io.primacy.election.core.election;
 
 import io.primacy.election.NotLeadingException;
 import java.io.InterruptedIOException;
-import java.nio.channels.ClosedByInterruptException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -20,7 +21,8 @@ final class StopEffects {
       List.of(
           InterruptedException.class,
           InterruptedIOException.class,
-          ClosedByInterruptException.class,
+          ClosedChannelException.class,
+          SocketException.class, // An interrupt closes the socket of a virtual thread.
           CancellationException.class,
           RejectedExecutionException.class,
           NotLeadingException.class);

@@ -170,7 +170,9 @@ public final class NodeLocks implements NodeScope.Part {
    * in the store, so the next holders treat these locks as lost rather than released.
    */
   public void close() {
-    forEachSet(LockSet::close);
+    if (scope.safety().keepsSessionForHeldLocks()) {
+      forEachSet(LockSet::close);
+    }
   }
 
   private void forEachSet(Consumer<LockSet> action) {

@@ -32,7 +32,10 @@ public class LockSafety {
     return status instanceof Peer.Status.Gone;
   }
 
-  /** Returns whether a closing node keeps its session until all its locks are released. */
+  /**
+   * Returns whether a closing node keeps its session until all its locks have ended and are
+   * released.
+   */
   public boolean keepsSessionForHeldLocks() {
     return true;
   }

@@ -89,6 +89,12 @@ final class DataSourceProxy implements MethodInterceptor {
     if (Modifier.isFinal(type.getModifiers())) {
       throw new IllegalArgumentException(type.getName() + " is final");
     }
+    // A fenced connection can stand in only for an interface.
+    Class<?> returned =
+        ClassUtils.getMethod(type, "getConnection", new Class<?>[0]).getReturnType();
+    if (!returned.isInterface()) {
+      throw new IllegalArgumentException("getConnection returns the class " + returned.getName());
+    }
     ReflectionUtils.doWithMethods(
         type,
         method -> {

@@ -11,9 +11,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
@@ -46,6 +49,7 @@ public final class FenceScope implements FencedConnection.Caller {
   private final Leadership leadership;
   private final @Nullable Fence fence;
   private final boolean isStrict;
+  private final BooleanSupplier isAwaited;
   private final Consumer<String> warnings;
   private final @Nullable FenceScope outer = CURRENT.get(); // May belong to another election.
   private final List<FenceEntry> entries = new ArrayList<>();
@@ -57,12 +61,19 @@ public final class FenceScope implements FencedConnection.Caller {
   /**
    * @param fence null if development or a test uses a database such as H2
    * @param isStrict whether the method has {@code fenced = true}
+   * @param isAwaited whether the method may write although its leadership is over; see {@link
+   *     FenceLease}
    */
   FenceScope(
-      Leadership leadership, @Nullable Fence fence, boolean isStrict, Consumer<String> warnings) {
+      Leadership leadership,
+      @Nullable Fence fence,
+      boolean isStrict,
+      BooleanSupplier isAwaited,
+      Consumer<String> warnings) {
     this.isStrict = isStrict || (outer != null && outer.isStrict);
     this.leadership = leadership;
     this.fence = fence;
+    this.isAwaited = isAwaited;
     this.warnings = warnings;
     if (outer != null) {
       entries.addAll(outer.entries);
@@ -74,6 +85,17 @@ public final class FenceScope implements FencedConnection.Caller {
 
   static @Nullable FenceScope current() {
     return CURRENT.get();
+  }
+
+  /** Returns whether this thread works for a method of this leadership that is still awaited. */
+  static boolean mayWriteLate(Leadership ended) {
+    FenceScope innermost = CURRENT.get();
+    return innermost != null
+        && !innermost.isStrict
+        && Stream.iterate(innermost, Objects::nonNull, scope -> scope.outer)
+            .filter(scope -> scope.leadership.election().equals(ended.election()))
+            .filter(scope -> scope.leadership.token().equals(ended.token()))
+            .anyMatch(scope -> scope.isAwaited.getAsBoolean());
   }
 
   private static FencedConnection.@Nullable Caller caller() {
@@ -146,7 +168,7 @@ public final class FenceScope implements FencedConnection.Caller {
   }
 
   boolean isHeld() {
-    return leadership.isHeld();
+    return leadership.isHeld() || mayWriteLate(leadership);
   }
 
   boolean hasFence() {

@@ -7,6 +7,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -203,22 +205,34 @@ public final class FencedTransactions implements NodeExtension {
   private Contender withFence(String election, Contender contender) {
     JdbcFence fence = setup.fenceOf(elections, election);
     FenceStop rejectionReporter = new FenceStop(elections.election(election), fence);
-    return new FencedContender(
-        elections.election(election),
-        fence,
-        elections::node,
-        new FencedContender.Code() {
-          @Override
-          public void granted(Leadership leadership, FenceEntry entry) throws Exception {
-            enteredFences.put(election, new FenceScope.Fence(entry, rejectionReporter));
-            contender.granted(leadership);
-          }
+    Contender entering =
+        new FencedContender(
+            elections.election(election),
+            fence,
+            elections::node,
+            new FencedContender.Code() {
+              @Override
+              public void granted(Leadership leadership, FenceEntry entry) throws Exception {
+                enteredFences.put(election, new FenceScope.Fence(entry, rejectionReporter));
+                contender.granted(((FenceLease) leadership).leadership());
+              }
 
-          @Override
-          public void revoked(Leadership leadership, EndReason reason) throws Exception {
-            contender.revoked(leadership, reason);
-          }
-        });
+              @Override
+              public void revoked(Leadership leadership, EndReason reason) throws Exception {
+                contender.revoked(((FenceLease) leadership).leadership(), reason);
+              }
+            });
+    return new Contender() {
+      @Override
+      public void granted(Leadership leadership) throws Exception {
+        entering.granted(new FenceLease(leadership));
+      }
+
+      @Override
+      public void revoked(Leadership leadership, EndReason reason) throws Exception {
+        entering.revoked(new FenceLease(leadership), reason);
+      }
+    };
   }
 
   /** Runs a method, guarding its transactions and the one that is already active, if any. */
@@ -238,9 +252,20 @@ public final class FencedTransactions implements NodeExtension {
       // before the method runs.
       throw NotLeadingException.before(leadership.election(), leadership.token());
     }
-    FenceScope scope = new FenceScope(leadership, fence, isStrict, text -> warnOnce(method, text));
+    // A method without parameters finds its own work, and the next leader would find the same work
+    // unless it is recorded as done. Any other method's caller repeats a call that ends this late.
+    BooleanSupplier isAwaited =
+        () -> method.getParameterCount() == 0 && holdsUpHandover(leadership);
+    FenceScope scope =
+        new FenceScope(leadership, fence, isStrict, isAwaited, text -> warnOnce(method, text));
     transactions.guardEnclosing(scope);
     return scope.call(body);
+  }
+
+  private boolean holdsUpHandover(Leadership leadership) {
+    return Internals.election(elections, leadership.election())
+        .filter(election -> election.holdsUpHandover(leadership.token()))
+        .isPresent();
   }
 
   private void warnOnce(Method method, String text) {

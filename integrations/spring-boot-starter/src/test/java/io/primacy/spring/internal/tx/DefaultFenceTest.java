@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
 import io.primacy.election.NotLeadingException;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.fence.jdbc.FencedConnection;
@@ -33,7 +36,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.jdbc.PgConnection;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -69,6 +74,8 @@ final class DefaultFenceTest {
       new DriverManagerDataSource(server.url().replaceFirst("/[^/?]*[?]", "/south?"));
   private static final AtomicReference<DataSource> chosen = new AtomicReference<>();
 
+  private static final AtomicReference<Runnable> jobBody = new AtomicReference<>();
+
   @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());
   private Instance instance;
   private Leader leader;
@@ -79,6 +86,11 @@ final class DefaultFenceTest {
     public boolean work(Runnable work) {
       work.run();
       return true;
+    }
+
+    @LeaderOnly
+    public void job() {
+      jobBody.get().run();
     }
 
     @LeaderOnly(unfenced = true)
@@ -292,6 +304,69 @@ final class DefaultFenceTest {
               throw NotLeadingException.without("other");
             }))
         .isInstanceOf(NotLeadingException.class);
+  }
+
+  /** Like Druid, it declares the class of its connections. */
+  static class PoolWithOwnConnections extends DelegatingDataSource {
+    PoolWithOwnConnections() {
+      super(server.dataSource());
+    }
+
+    @Override
+    public PgConnection getConnection() throws SQLException {
+      return (PgConnection) super.getConnection();
+    }
+  }
+
+  @Test
+  void aPoolWhoseConnectionsCannotBeWrappedFailsTheStart() {
+    assertThat(refusal(WithJdbc.class, new PoolWithOwnConnections()))
+        .contains("getConnection returns the class", "DelegatingDataSource");
+  }
+
+  enum LateWrite {
+    AUTOCOMMIT,
+    TRANSACTION,
+    AFTER_A_FAILURE,
+    WITH_ARGUMENTS
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyAJobThatHoldsUpAHandoverWritesAfterTheDrainLimit(LateWrite write) {
+    start(WithJdbc.class, server.dataSource(), "primacy.election.timing.drain-limit=200ms");
+    Elections elections = instance.bean(Elections.class);
+    ManagedElection managed = Internals.election(elections, "payments").orElseThrow();
+    Runnable body =
+        () -> {
+          FencingToken token = elections.election("payments").leadership().orElseThrow().token();
+          elections
+              .election("payments")
+              .withdraw()
+              .exceptionally(_ -> null)
+              .toCompletableFuture()
+              .join();
+          Thread.interrupted();
+          if (write == LateWrite.AFTER_A_FAILURE) {
+            managed.reportHealth(false);
+            while (managed.holdsUpHandover(token)) {
+              Thread.onSpinWait();
+            }
+          }
+          if (write == LateWrite.TRANSACTION) {
+            new TransactionTemplate(instance.bean(PlatformTransactionManager.class))
+                .executeWithoutResult(_ -> insert());
+          } else {
+            insert();
+          }
+        };
+    jobBody.set(body);
+
+    assertThatThrownBy(write == LateWrite.WITH_ARGUMENTS ? () -> leader.work(body) : leader::job)
+        .isInstanceOf(NotLeadingException.class);
+
+    boolean isKept = write == LateWrite.AUTOCOMMIT || write == LateWrite.TRANSACTION;
+    assertThat(database.queryForList("select id from entry")).hasSize(isKept ? 1 : 0);
   }
 
   static class Background {

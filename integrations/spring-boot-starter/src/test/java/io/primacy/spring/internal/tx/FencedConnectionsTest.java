@@ -399,8 +399,10 @@ final class FencedConnectionsTest {
 
     ended.expire();
     Leadership held = new ManualLeadership("reports", 1);
-    Callable<Object> nested = () -> new FenceScope(held, null, true, warning -> {}).call(body);
-    assertThatThrownBy(() -> new FenceScope(ended, null, true, warning -> {}).call(nested))
+    Callable<Object> nested =
+        () -> new FenceScope(held, null, true, () -> false, warning -> {}).call(body);
+    assertThatThrownBy(
+            () -> new FenceScope(ended, null, true, () -> false, warning -> {}).call(nested))
         .as("inside a method of another election, in a database without a fence")
         .isInstanceOf(NotLeadingException.class);
   }
