@@ -27,6 +27,7 @@ import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfigurati
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -141,6 +142,22 @@ final class StandbyCallsTest {
   static void stop() {
     standby.close();
     store.close();
+  }
+
+  @Import(Application.class)
+  static class PaysAtStartup {
+    @Bean
+    ApplicationRunner firstPayment(Bank bank) {
+      return _ -> bank.pay("rent");
+    }
+  }
+
+  @Test
+  void aCallThatFailsTheStartNamesTheMethodAndTheRemedy() {
+    assertThatThrownBy(
+            () -> Instance.start(store, "n2", PaysAtStartup.class, "primacy.candidate=false"))
+        .hasStackTraceContaining("Bank.pay was called during the application's start")
+        .hasStackTraceContaining("LeadershipEvent.Granted");
   }
 
   @ParameterizedTest

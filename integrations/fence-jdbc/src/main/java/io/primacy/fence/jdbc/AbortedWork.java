@@ -49,6 +49,9 @@ final class AbortedWork {
       }
       return state == TransactionStatus.FAILED;
     } catch (SQLException e) {
+      if (Jdbc.reportsLostConnection(e)) {
+        return false; // The commit fails too, and then asks the database for the outcome.
+      }
       if (!Jdbc.reportsAbortedTransaction(e)) {
         throw e;
       }

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.util.ClassUtils;
 
 /**
  * Runs or refuses the calls of an election's {@link LeaderOnly} methods.
@@ -268,11 +269,18 @@ public final class LeaderMethods {
     }
     // If part of a request was done, its client must not be invited to retry.
     FencingToken token = ControllerDetector.admittedToken(election);
-    throw Refusals.note(
+    NotLeadingException refusal =
         token == null
             ? NotLeadingException.without(election)
-            : NotLeadingException.during(election, token),
-        listeners);
+            : NotLeadingException.during(election, token);
+    if (CallStack.hasApplicationStart()) {
+      refusal.addSuppressed(
+          new IllegalStateException(
+              ClassUtils.getQualifiedMethodName(method)
+                  + " was called during the application's start, when an instance rarely leads."
+                  + " Call it from a listener of LeadershipEvent.Granted."));
+    }
+    throw Refusals.note(refusal, listeners);
   }
 
   private static Role roleOf(@Nullable RunningWork runningWork) {

@@ -8,6 +8,7 @@ import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.FencedConnection;
 import io.primacy.fence.jdbc.FencedDataSource;
 import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.spring.internal.StarterThreads;
 import io.primacy.spring.internal.StartupException;
 import io.primacy.spring.internal.config.StoreChoice;
 import java.lang.System.Logger;
@@ -15,10 +16,14 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
@@ -58,6 +63,10 @@ final class FenceSetup {
     UNKNOWN,
     READY,
     NO_FENCE
+  }
+
+  private interface Connector {
+    Connection connect() throws SQLException;
   }
 
   private final DataSource declared;
@@ -108,7 +117,7 @@ final class FenceSetup {
    */
   void atStartup() {
     try {
-      prepare();
+      prepare(this::connectQuickly);
     } catch (SQLException e) {
       LOG.log(
           Level.WARNING,
@@ -126,20 +135,51 @@ final class FenceSetup {
    * @throws StartupException if it refuses the fence
    */
   void prepare() throws SQLException {
+    prepare(declared::getConnection);
+  }
+
+  private void prepare(Connector connector) throws SQLException {
     if (state == State.UNKNOWN) {
-      state = examine();
+      state = examine(connector);
       if (state == State.NO_FENCE) {
         fences.switchOff();
       }
     }
   }
 
-  private State examine() throws SQLException {
+  /* A pool can wait for ever for a server that hangs, and nothing else would limit the start. */
+  private Connection connectQuickly() throws SQLException {
+    CompletableFuture<Connection> result = new CompletableFuture<>();
+    Runnable connect =
+        () -> {
+          try {
+            Connection connection = declared.getConnection();
+            if (!result.complete(connection)) {
+              connection.close();
+            }
+          } catch (SQLException | RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        };
+    StarterThreads.daemon("fence-connect", connect).start();
+    try {
+      return result.orTimeout(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      switch (e.getCause()) {
+        case SQLException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default ->
+            throw new SQLTimeoutException("No connection within " + CHECK_TIMEOUT_SECONDS + " s");
+      }
+    }
+  }
+
+  private State examine(Connector connector) throws SQLException {
     boolean isFenceOptional = !isStrict || isTestStore;
     if (isFenceOptional && DataSources.isOtherDatabase(declared)) {
       return State.NO_FENCE;
     }
-    try (Connection connection = declared.getConnection()) {
+    try (Connection connection = connector.connect()) {
       String product = connection.getMetaData().getDatabaseProductName();
       if (isFenceOptional && !StoreChoice.DATABASES.contains(product)) {
         return State.NO_FENCE;
@@ -197,7 +237,10 @@ final class FenceSetup {
     }
   }
 
+  /* Uses a transaction, because in autocommit mode pgJDBC ignores that a pool is read-only. */
   private static void requirePermissions(Connection connection) throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement()) {
       statement.setQueryTimeout(CHECK_TIMEOUT_SECONDS);
       for (String sql : PERMISSION_CHECKS) {
@@ -211,8 +254,9 @@ final class FenceSetup {
               e)
           : e;
     } finally {
-      if (!connection.isClosed() && !connection.getAutoCommit()) {
+      if (!connection.isClosed()) {
         connection.rollback();
+        connection.setAutoCommit(autoCommit);
       }
     }
   }

@@ -25,6 +25,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -507,6 +508,35 @@ final class DefaultFenceTest {
     replaceLeader();
     assertStopped(this::insert);
     assertThat(rows()).isEqualTo(1);
+  }
+
+  @Test
+  void aDatabaseThatHangsDoesNotBlockTheStart(CapturedOutput output) {
+    CompletableFuture<Void> answers = new CompletableFuture<>();
+    try {
+      launch(
+          WithJdbc.class,
+          new DelegatingDataSource(server.dataSource()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+              answers.join();
+              return super.getConnection();
+            }
+          });
+    } finally {
+      answers.complete(null);
+    }
+    assertThat(output).contains("does not lead until", "No connection within");
+    awaitWork();
+  }
+
+  @Test
+  void aReadOnlyPoolIsToldHowToOptOut(CapturedOutput output) throws Exception {
+    try (Connection owner = server.dataSource().getConnection()) {
+      JdbcFence.migrate(owner);
+    }
+    launch(WithJdbc.class, new DriverManagerDataSource(server.url() + "&readOnly=true"));
+    assertThat(output).contains("does not lead until", "unfenced = true");
   }
 
   @Test
