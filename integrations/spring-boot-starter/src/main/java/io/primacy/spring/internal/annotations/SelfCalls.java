@@ -46,7 +46,7 @@ public final class SelfCalls {
             calls.from(caller).stream()
                 .filter(isGuarded)
                 .filter(callee -> !isAccessorUse(caller, callee))
-                .map(callee -> message(caller, callee)))
+                .map(callee -> message(caller, callee, isCallback.test(caller))))
         .findFirst();
   }
 
@@ -92,13 +92,18 @@ public final class SelfCalls {
         && !AnnotatedElementUtils.hasAnnotation(callee, LeaderOnly.class);
   }
 
-  private static String message(Method caller, Method callee) {
+  private static String message(Method caller, Method callee, boolean isCallback) {
     return "@LeaderOnly has no effect on "
         + callee
         + " when "
         + caller
         + " calls it: a call within the same bean bypasses Spring's proxy, and would run on every"
-        + " instance. Move one of the two methods to another bean, or put @LeaderOnly on the caller"
-        + " too. If one of them is only a helper of the bean, make it private.";
+        + " instance. Move one of the two methods to another bean"
+        // Spring calls a callback directly, so the annotation cannot guard it.
+        + (isCallback ? "" : ", or put @LeaderOnly on the caller too")
+        + ". If one of them is only a helper of the bean, make it private."
+        + (AnnotatedElementUtils.hasAnnotation(callee, LeaderOnly.class)
+            ? ""
+            : " Or annotate only the leader's methods, instead of the class.");
   }
 }
