@@ -113,7 +113,8 @@ public record Situation(String broken, String fault, List<Row> rows) {
       case "bad release: n1" -> workers.breakWork((node, shard) -> node.equals("n1"));
       case "bad release: n1, n2" -> workers.breakWork((node, shard) -> !node.equals("n3"));
       case "poison shard" -> workers.breakWork((node, shard) -> shard.equals("7"));
-      case "shard times out" -> workers.timeOut("7", Duration.ofMinutes(1));
+      // Work that has run for a minute counts as healthy, so exactly 60 s would be a race.
+      case "shard times out" -> workers.timeOut("7", Duration.ofSeconds(59));
       case "shared outage", "short outage" -> {
         workers.failsCheck.addAll(SimulatedWorkers.THREE);
         workers.breakWork((node, shard) -> true);
