@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.jobs;
 
-import io.primacy.spring.internal.tx.LoggedRefusals;
+import io.primacy.spring.internal.LoggedRefusals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;

@@ -2,10 +2,10 @@ package io.primacy.spring.internal.methods;
 
 import io.primacy.election.NotLeadingException;
 import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.LoggedRefusals;
 import io.primacy.spring.internal.Proxies;
 import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
 import io.primacy.spring.internal.methods.LeaderMethods.Origin;
-import io.primacy.spring.internal.tx.LoggedRefusals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;

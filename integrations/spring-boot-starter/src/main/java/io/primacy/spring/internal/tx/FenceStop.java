@@ -6,6 +6,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.fence.jdbc.StaleTokenException;
+import io.primacy.spring.internal.LoggedRefusals;
 import io.primacy.spring.internal.StarterThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,5 @@
 /**
- * Fences the transactions of {@code @LeaderOnly(fenced = true)} methods, so that a former leader
- * cannot commit.
+ * Fences the writes of {@code @LeaderOnly} methods, so that a former leader cannot commit.
  *
  * <p>Start at {@code FencedTransactions}. May use {@code annotations}, {@code config} and {@code
  * testing}.

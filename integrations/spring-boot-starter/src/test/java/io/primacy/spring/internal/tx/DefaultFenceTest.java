@@ -18,6 +18,7 @@ import io.primacy.postgres.PostgresServer;
 import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
+import io.primacy.spring.internal.LoggedRefusals;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import io.primacy.spring.internal.testing.SpringTest;
 import java.lang.reflect.Proxy;

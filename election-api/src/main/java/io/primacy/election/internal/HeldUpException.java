@@ -1,4 +1,4 @@
-package io.primacy.election.core.election;
+package io.primacy.election.internal;
 
 import io.primacy.election.ElectionException;
 
@@ -7,7 +7,7 @@ public final class HeldUpException extends ElectionException {
 
   private static final long serialVersionUID = 1L;
 
-  HeldUpException(String message) {
+  public HeldUpException(String message) {
     super(message);
   }
 }

@@ -1,4 +1,4 @@
-package io.primacy.spring.internal.tx;
+package io.primacy.spring.internal;
 
 import io.primacy.election.NotLeadingException;
 import java.util.Collections;
@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * The exceptions that {@link FenceStop} has explained in a warning. A scheduler or an executor
- * would log them again, as errors. This class works without {@code primacy-fence-jdbc}.
+ * The exceptions that the fence has explained in a warning. A scheduler or an executor would log
+ * them again, as errors. This class works without {@code primacy-fence-jdbc}.
  */
 public final class LoggedRefusals {
 
@@ -16,7 +16,7 @@ public final class LoggedRefusals {
 
   private LoggedRefusals() {}
 
-  static void add(NotLeadingException refusal) {
+  public static void add(NotLeadingException refusal) {
     LOGGED.add(refusal);
   }
 
