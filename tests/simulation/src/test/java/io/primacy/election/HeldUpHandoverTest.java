@@ -141,6 +141,8 @@ class HeldUpHandoverTest {
     time.advance(SimulatedStore.LEASE.multipliedBy(2));
 
     assertThat(ledger(next).leadership()).isPresent();
+    assertThat(Internals.administration(old).heldUpHandovers()).isZero();
+    assertThat(old.session().state()).isEqualTo(SessionView.State.CLOSED);
   }
 
   @Test
