@@ -15,6 +15,8 @@ import io.primacy.election.Leadership;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.LeaseRules.Choice;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -212,7 +214,10 @@ class NodePremisesTest extends ManualNodeFixture {
     ledger.eligible(false);
     loop.pass(2_000);
     ledger.eligible(true);
+    ManagedElection managed = Internals.election(node, "ledger").orElseThrow();
+    managed.reportHealth(false); // Otherwise, the next leadership would wait for the earlier work.
     ledger.raiseAbove(new FencingToken(500));
+    managed.reportHealth(true);
     loop.run();
     Leadership later = ledger.leadership().orElseThrow();
 
