@@ -59,6 +59,11 @@ public abstract class RecordReader {
   /** Returns whether the content of a version is known, so that a hint about it needs no read. */
   abstract boolean isKnown(long version);
 
+  /** Returns the version that a write or a read has shown last, or 0 if there is none. */
+  long version() {
+    return 0;
+  }
+
   /** Returns whether a hint about a new version should cause an immediate read. */
   boolean readsAfterHint() {
     return true;
@@ -137,6 +142,7 @@ public abstract class RecordReader {
     }
     reading = true;
     List<Runnable> callbacksForThisRead = readCallbacks;
+    long versionBefore = version();
     context
         .store()
         .read(
@@ -153,6 +159,12 @@ public abstract class RecordReader {
                 pendingHint = NO_HINT;
                 readWithin(context.retryNanos());
                 context.store().failures().log(Level.WARNING);
+                return;
+              }
+              // A write has shown the record meanwhile. An absence has no version that would tell
+              // whether it is older than that write, so only another read can prove a deletion.
+              if (result.isEmpty() && versionBefore == 0 && version() > 0) {
+                read();
                 return;
               }
               readCallbacks =

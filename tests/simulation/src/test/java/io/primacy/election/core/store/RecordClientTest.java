@@ -1,6 +1,7 @@
 package io.primacy.election.core.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -14,6 +15,7 @@ import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RecordClientTest {
@@ -63,6 +66,33 @@ class RecordClientTest {
     loop.run();
     record.write(0, content);
     loop.run();
+  }
+
+  @Test
+  void aLateAnswerFromBeforeTheCreationIsNoDeletion() {
+    CompletableFuture<Optional<StoredRecord>> late = new CompletableFuture<>();
+    store.onRead = () -> late;
+    followAndWrite("mine");
+    store.onRead = null;
+
+    late.complete(Optional.empty());
+    loop.run();
+
+    assertThat(seen).containsOnly(Optional.of("mine"));
+  }
+
+  @Test
+  void aDeletionIsSeenDespiteALateAnswer() {
+    CompletableFuture<Optional<StoredRecord>> late = new CompletableFuture<>();
+    store.onRead = () -> late;
+    followAndWrite("mine");
+    store.onRead = null;
+    store.deleteWithoutHint(KEY);
+
+    late.complete(Optional.empty());
+    loop.run();
+
+    assertEquals(Optional.empty(), last());
   }
 
   @Test
