@@ -25,9 +25,14 @@ class ScaleTest {
   private final ThreadedCluster cluster = new ThreadedCluster();
 
   private static long threads() {
+    return threadNames().size();
+  }
+
+  private static List<String> threadNames() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith("primacy-"))
-        .count();
+        .map(Thread::getName)
+        .filter(name -> name.startsWith("primacy-"))
+        .toList();
   }
 
   private static void campaign(Elections node, int elections) {
@@ -44,7 +49,9 @@ class ScaleTest {
 
   @Test
   void aThousandElectionsNeedNoMoreThreadsThanOne() {
-    await("the threads of other tests end").atMost(PATIENCE).until(() -> threads() == 0);
+    await("the threads of other tests end")
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(threadNames()).isEmpty());
     try (Elections node = cluster.open("many")) {
       campaign(node, 1_000);
       // The loop, two for user code, and what watches them or stood in for a moment.
