@@ -106,7 +106,8 @@ class EndedRunPremisesTest extends ManualNodeFixture {
             hasWaited.complete(closing.get().isAlive());
           }
         };
-    Shards shards = openVoter().shards("flows", 1, shard -> slow);
+    Node voter = openVoter();
+    Shards shards = voter.shards("flows", 1, shard -> slow);
     pass(5_000);
     haveOthersStopped = true;
     store.silent = true;
@@ -117,6 +118,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
     closing.get().join();
 
     assertThat(hasWaited).isCompletedWithValue(true);
+    close(voter); // An open voter has a real thread, which keeps the JVM alive.
   }
 
   @Test
