@@ -9,24 +9,26 @@ import static io.primacy.election.internal.GeneralSettings.SHARED;
 
 import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig.OldStore;
+import io.primacy.election.internal.DeclaredKey;
 import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.internal.ProviderNames;
-import io.primacy.election.internal.TrailingComment;
+import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * together. An instance reads once.
  */
 final class ConfigReader {
-
-  private static final Logger LOG = System.getLogger(ConfigReader.class.getName());
 
   private static final List<String> GENERAL_NAMES =
       GeneralSettings.ALL.stream().map(Setting::name).toList();
@@ -53,6 +53,7 @@ final class ConfigReader {
   private final @Nullable String givenIdentity;
   private final @Nullable ElectionProvider givenOldProvider;
   private final List<Problem> problems = new ArrayList<>();
+  private final Set<String> keysWithProblem = new HashSet<>();
   private @Nullable Providers cachedProviders;
 
   /**
@@ -74,21 +75,53 @@ final class ConfigReader {
       @Nullable Duration givenShortestLease,
       @Nullable String givenIdentity,
       @Nullable ElectionProvider givenOldProvider) {
-    raw.forEach((key, value) -> {
-      String fullKey = GeneralSettings.fullKey(key);
-      String previousValue = entries.put(fullKey, value);
-      if (previousValue != null && !previousValue.equals(value)) {
-        addProblem(
-            fullKey,
-            fullKey + " is set twice, with and without 'primacy.'. Remove one of the two.");
-      }
-    });
     this.providerSearch = providerSearch;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
     this.givenShortestLease = givenShortestLease;
     this.givenIdentity = givenIdentity;
     this.givenOldProvider = givenOldProvider;
+    raw.forEach((key, value) -> {
+      String fullKey = declaredSpelling(GeneralSettings.fullKey(key));
+      String previousValue = entries.put(fullKey, value);
+      if (previousValue != null && !previousValue.equals(value)) {
+        addProblem(fullKey, fullKey + " is set twice, in two spellings. Remove one of the two.");
+      }
+    });
+  }
+
+  private String declaredSpelling(String key) {
+    return key.equals(key.toLowerCase(Locale.ROOT))
+        ? key
+        : declared(key).map(found -> PREFIX + found.key()).orElse(key);
+  }
+
+  private Optional<DeclaredKey> declared(String key) {
+    return key.startsWith(PREFIX)
+        ? DeclaredKey.find(key.substring(PREFIX.length()), this::stores)
+        : Optional.empty();
+  }
+
+  private List<ElectionProvider> stores() {
+    return Stream.of(
+            Stream.ofNullable(givenProvider),
+            Stream.ofNullable(givenOldProvider),
+            providers().available().stream())
+        .flatMap(each -> each)
+        .toList();
+  }
+
+  /** Also refuses a comment after a value, for settings that may come from Java properties. */
+  ConfigReader refusingComments() {
+    entries.forEach((key, value) -> {
+      // Checks the value first, because finding its setting may need the search for stores.
+      if (ValueChecks.problem(value).isPresent()) {
+        declared(key)
+            .flatMap(found -> ValueChecks.comment(found.setting(), value))
+            .ifPresent(cure -> addProblem(key, key + ": " + cure + "."));
+      }
+    });
+    return this;
   }
 
   ElectionsConfig read() {
@@ -118,8 +151,6 @@ final class ConfigReader {
       throw ConfigurationException.of(problems);
     }
 
-    warnOfSurroundingSpaces(PREFIX, GeneralSettings.ALL, general, generalEntries);
-    warnOfSurroundingSpaces(providerPrefix, provider.settings(), settings, sections.provider());
     Optional<String> node = general.find(NODE);
     return new ElectionsConfig(
         node.orElseGet(() -> general.get(APPLICATION)),
@@ -225,7 +256,11 @@ final class ConfigReader {
   }
 
   private void addProblem(String key, String message) {
-    problems.add(new Problem(GeneralSettings.shortKey(key), message));
+    // The first problem of a value is the cause of any other.
+    String shortKey = GeneralSettings.shortKey(key);
+    if (keysWithProblem.add(shortKey)) {
+      problems.add(new Problem(shortKey, message));
+    }
   }
 
   private void addMisspelt(String key, String closest) {
@@ -240,27 +275,5 @@ final class ConfigReader {
             .orElse(
                 " Every setting begins with '" + PREFIX + "': write it in full, or leave it out.");
     return key + " is not a setting." + hint;
-  }
-
-  /* Warns instead of trimming silently, because a space can be part of a value such as a path. */
-  static void warnOfSurroundingSpaces(
-      String prefix, List<Setting<?>> declared, Settings parsed, Map<String, String> given) {
-    for (Setting<?> setting : declared) {
-      String rawValue = given.getOrDefault(setting.name(), "");
-      boolean isText = parsed.find(setting).filter(String.class::isInstance).isPresent();
-      if (isText && !setting.isVerbatim() && !rawValue.equals(rawValue.strip())) {
-        LOG.log(
-            Level.WARNING,
-            "{0}: spaces and line ends around this value are ignored. Remove them.",
-            prefix + setting.name());
-      }
-    }
-  }
-
-  /** Warns about each value that seems to end in a comment. */
-  static void warnOfTrailingComments(Map<String, String> given) {
-    given.forEach((key, value) ->
-        TrailingComment.warning(GeneralSettings.fullKey(key), String.valueOf(value))
-            .ifPresent(warning -> LOG.log(Level.WARNING, "{0}", warning)));
   }
 }

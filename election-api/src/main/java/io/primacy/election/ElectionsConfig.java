@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The keys begin with {@code primacy.election.}: {@code provider}, {@code node} or {@code
  * application}, {@code namespace}, {@code shared}, {@code timing.*}, {@code move-from.*}, and
  * {@code <provider>.*} as the provider declares. Here, unlike in a file, {@code primacy.} is
- * optional.
+ * optional. Their letter case does not matter.
  */
 public final class ElectionsConfig {
 
@@ -84,8 +84,9 @@ public final class ElectionsConfig {
    *     durations that contradict each other, an unknown provider
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues) {
-    ConfigReader.warnOfTrailingComments(keysAndValues);
-    return parse(keysAndValues, Providers.onClassPath());
+    return new ConfigReader(keysAndValues, Providers::onClassPath, null, null, null, null, null)
+        .refusingComments()
+        .read();
   }
 
   /**
@@ -394,6 +395,7 @@ public final class ElectionsConfig {
     public ElectionsConfig build() {
       return new ConfigReader(
               raw, Providers::onClassPath, provider, timing, shortestLease, identity, oldProvider)
+          .refusingComments()
           .read();
     }
   }

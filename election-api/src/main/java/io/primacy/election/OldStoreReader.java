@@ -65,7 +65,6 @@ record OldStoreReader(
     return provider.map(found -> {
       String prefix = PREFIX + name + ".";
       Settings settings = Settings.check(prefix, found.settings(), providerEntries, problems);
-      ConfigReader.warnOfSurroundingSpaces(prefix, found.settings(), settings, providerEntries);
       return new OldStore(found, settings, general.find(NAMESPACE).orElse(defaultNamespace));
     });
   }

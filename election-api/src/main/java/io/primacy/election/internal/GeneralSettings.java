@@ -5,6 +5,7 @@ import io.primacy.election.Names;
 import io.primacy.election.spi.Setting;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Declares the settings under {@code election} that do not belong to a store. */
 public final class GeneralSettings {
@@ -80,15 +81,17 @@ public final class GeneralSettings {
           STAGGER,
           DRAIN_LIMIT);
 
+  private static final Pattern PREFIX = Pattern.compile("(?i)^(primacy\\.)?election\\.");
   private static final int MAX_APPLICATION_LENGTH = 100;
 
   private GeneralSettings() {}
 
   /**
    * Returns a key with the prefix {@code primacy.}, which files and messages use but code may omit.
+   * The prefix may be in any letter case.
    */
   public static String fullKey(String key) {
-    return key.startsWith("election.") ? "primacy." + key : key;
+    return PREFIX.matcher(key).replaceFirst("primacy.election.");
   }
 
   /** Returns a key without the prefix {@code primacy.}, as {@code Problem.key()} reports it. */

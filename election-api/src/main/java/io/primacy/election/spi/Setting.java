@@ -36,6 +36,8 @@ public final class Setting<T> {
     TEXT,
     /** A string that keeps every character. */
     VERBATIM,
+    /** A program and its arguments, which keep every character. */
+    COMMAND,
     /** All keys below the name. */
     PASS_THROUGH
   }
@@ -135,7 +137,7 @@ public final class Setting<T> {
         null,
         /* required= */ true,
         /* secret= */ false,
-        Kind.VALUE);
+        Kind.COMMAND);
   }
 
   /**
@@ -197,10 +199,12 @@ public final class Setting<T> {
   /**
    * Returns a copy of this setting that keeps every character of its text. That includes
    * surrounding spaces, and all digits of an unquoted number in a file, such as the user name
-   * {@code 0815}. Secret texts are always read like this.
+   * {@code 0815}. Secret texts and commands are always read like this. A setting named {@code user}
+   * keeps its digits, but not its spaces.
    *
    * <p>Do not use this for a value that identifies a node, an election or the records of a store.
-   * Such a value must mean the same to all nodes, including those of older releases.
+   * Primacy refuses an invisible character or an unresolved <code>${...}</code> in other values,
+   * but not in these.
    */
   public Setting<T> verbatim() {
     return new Setting<>(
@@ -251,7 +255,7 @@ public final class Setting<T> {
 
   /** Returns whether every character of the text is kept, see {@link #verbatim}. */
   public boolean isVerbatim() {
-    return kind == Kind.VERBATIM || kind == Kind.PASS_THROUGH || (kind == Kind.TEXT && secret);
+    return kind != Kind.VALUE && (kind != Kind.TEXT || secret);
   }
 
   /**
@@ -271,7 +275,7 @@ public final class Setting<T> {
    *     instead
    */
   public T parse(List<String> values) {
-    if (kind == Kind.VALUE) {
+    if (kind == Kind.VALUE || kind == Kind.COMMAND) {
       return parse(() -> parser.listParser().apply(values));
     }
     if (values.size() != 1) {

@@ -1,6 +1,7 @@
 package io.primacy.election.spi;
 
 import io.primacy.election.internal.UnlistedSettings;
+import io.primacy.election.internal.ValueChecks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +67,7 @@ public final class Settings {
     declarations.forEach(setting -> declared.put(setting.name(), setting));
     Map<String, Object> values = new TreeMap<>();
     Map<String, String> passedThrough = new TreeMap<>();
-    Map<String, Written> written = groupListElements(raw);
+    Map<String, Written> written = groupListElements(prefix, raw, problems);
     written.forEach((key, value) -> {
       Setting<?> setting = declared.get(key);
       if (setting != null && !setting.isPassThrough()) {
@@ -74,10 +75,14 @@ public final class Settings {
       } else if (key.startsWith(UnlistedSettings.PREFIX)) {
         // Primacy adds these internal keys itself, so no provider declares them.
         values.put(key, value.text());
-      } else if (isBelowPassThrough(key, declarations)) {
-        passedThrough.put(key, value.text());
       } else {
-        problems.accept(prefix + key, unknownKeyMessage(prefix, key, declared));
+        passThroughOf(key, declarations)
+            .ifPresentOrElse(
+                options -> {
+                  value.isAccepted(options, prefix + key, problems);
+                  passedThrough.put(key, value.withoutSpaces(options, key).text());
+                },
+                () -> problems.accept(prefix + key, unknownKeyMessage(prefix, key, declared)));
       }
     });
     for (Setting<?> setting : declarations) {
@@ -140,9 +145,24 @@ public final class Settings {
     <T> T parse(Setting<T> setting) {
       return isList ? setting.parse(values) : setting.parse(values.get(0));
     }
+
+    Written withoutSpaces(Setting<?> setting, String key) {
+      return ValueChecks.keepsSpaces(setting, key)
+          ? this
+          : new Written(values.stream().map(String::strip).toList(), isList);
+    }
+
+    /** Reports text that is not what it seems to be, and returns whether there is none. */
+    boolean isAccepted(Setting<?> setting, String key, BiConsumer<String, String> problems) {
+      Optional<String> cure =
+          values.stream().flatMap(each -> ValueChecks.problem(setting, each).stream()).findFirst();
+      cure.ifPresent(text -> problems.accept(key, key + ": " + text + "."));
+      return cure.isEmpty();
+    }
   }
 
-  private static Map<String, Written> groupListElements(Map<String, String> raw) {
+  private static Map<String, Written> groupListElements(
+      String prefix, Map<String, String> raw, BiConsumer<String, String> problems) {
     Map<String, Written> written = new TreeMap<>();
     Map<String, Map<Integer, String>> lists = new TreeMap<>();
     raw.forEach((key, value) -> {
@@ -155,8 +175,13 @@ public final class Settings {
         written.put(key, new Written(List.of(value), /* isList= */ false));
       }
     });
-    lists.forEach((key, values) ->
-        written.put(key, new Written(List.copyOf(values.values()), /* isList= */ true)));
+    lists.forEach((key, values) -> {
+      if (written.put(key, new Written(List.copyOf(values.values()), /* isList= */ true)) != null) {
+        problems.accept(
+            prefix + key,
+            prefix + key + " is set both as one value and as a list. Remove one of the two.");
+      }
+    });
     return written;
   }
 
@@ -166,25 +191,28 @@ public final class Settings {
       Written written,
       Map<String, Object> values,
       BiConsumer<String, String> problems) {
+    String key = prefix + setting.name();
     try {
-      values.put(setting.name(), written.parse(setting));
+      if (written.isAccepted(setting, key, problems)) {
+        values.put(setting.name(), written.withoutSpaces(setting, key).parse(setting));
+      }
     } catch (IllegalArgumentException e) {
       String raw = written.text();
       boolean isSecret = setting.isSecret() || !Secrets.redactValue(raw).equals(raw);
       String shown = isSecret ? "***" : "'" + Excerpt.of(raw.strip()) + "'";
       String reason = String.valueOf(e.getMessage());
       String fullStop = reason.endsWith(".") ? "" : ".";
-      String key = prefix + setting.name();
       problems.accept(key, key + " = " + shown + ": " + reason + fullStop);
     }
   }
 
-  private static boolean isBelowPassThrough(String key, List<Setting<?>> declarations) {
+  private static Optional<Setting<?>> passThroughOf(String key, List<Setting<?>> declarations) {
     return declarations.stream()
-        .anyMatch(setting ->
+        .filter(setting ->
             setting.isPassThrough()
                 && key.startsWith(setting.name() + ".")
-                && key.length() > setting.name().length() + 1);
+                && key.length() > setting.name().length() + 1)
+        .findFirst();
   }
 
   private static String unknownKeyMessage(
