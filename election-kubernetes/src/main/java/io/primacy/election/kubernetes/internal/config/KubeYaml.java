@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.primacy.election.internal.ConfigLimits;
 import io.primacy.election.kubernetes.internal.Json;
 import java.io.IOException;
 import java.io.StringReader;
@@ -33,14 +34,12 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 public final class KubeYaml {
 
-  static final int MAX_BYTES = 8 * 1024 * 1024;
-
   /*
-   * Limits alias expansion: aliases can be recursive, or expand a short text to billions of
-   * values.
+   * Aliases can expand a short text to billions of values.
    */
-  private static final int MAX_DEPTH = 50;
   private static final int MAX_VALUES = 500_000;
+
+  private static final String TOO_DEEP = ConfigLimits.TOO_DEEP + ", or has recursive aliases";
 
   private static final ObjectMapper YAML_MAPPER = new ObjectMapper(new YAMLFactory());
 
@@ -59,7 +58,8 @@ public final class KubeYaml {
         bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
     String text = new String(bytes, hasUtf16Bom ? UTF_16 : UTF_8).replaceFirst("^\\x{FEFF}", "");
     LoaderOptions options = new LoaderOptions();
-    options.setCodePointLimit(MAX_BYTES);
+    // Leaves the nesting to convert(), because the library would report it as a syntax error.
+    options.setNestingDepthLimit(Integer.MAX_VALUE);
     options.setMaxAliasesForCollections(MAX_VALUES);
     // Allowing all tags is safe, because no object is ever created from a tag.
     options.setTagInspector(tag -> true);
@@ -71,6 +71,8 @@ public final class KubeYaml {
       throw new IOException("is not valid YAML, near line " + line);
     } catch (YAMLException | JsonProcessingException e) {
       throw new IOException("is not valid YAML");
+    } catch (StackOverflowError _) { // The library recurses for each level of nesting.
+      throw new IOException(TOO_DEEP);
     }
   }
 
@@ -98,8 +100,11 @@ public final class KubeYaml {
   }
 
   private JsonNode convert(Node node, int depth) throws IOException {
-    if (depth > MAX_DEPTH || ++valueCount > MAX_VALUES) {
-      throw new IOException("has recursive aliases, or too many values");
+    if (depth > ConfigLimits.MAX_DEPTH) {
+      throw new IOException(TOO_DEEP);
+    }
+    if (++valueCount > MAX_VALUES) {
+      throw new IOException("has more than " + MAX_VALUES + " values, counting each alias in full");
     }
     if (node instanceof MappingNode mapping) {
       return mapping(mapping, depth);

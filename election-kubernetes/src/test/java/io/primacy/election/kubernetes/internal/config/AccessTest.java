@@ -315,6 +315,20 @@ final class AccessTest {
   }
 
   @Test
+  void aFilePastTheLimitsIsRefusedForThatReason() throws IOException {
+    String large = write("large", FILE + "a: [" + "1,".repeat(1 << 19) + "]").toString();
+    assertThat(problem("kubeconfig", large)).contains(large, "larger than 1 MB", "--minify");
+
+    for (int depth : new int[] {40, 40_000}) {
+      String nested = "{\"a\": ".repeat(depth) + 1 + "}".repeat(depth);
+      for (String text : new String[] {nested, FILE + "a: " + nested}) {
+        assertThat(problem("kubeconfig", write("deep", text).toString()))
+            .contains("more than 32 levels");
+      }
+    }
+  }
+
+  @Test
   void anUnknownContextIsShownBesideTheKnownOnes() throws IOException {
     String problem = problem("kubeconfig", write("config", FILE).toString(), "context", "ofice");
 
