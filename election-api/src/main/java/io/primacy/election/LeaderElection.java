@@ -35,6 +35,8 @@ public interface LeaderElection {
    *     uses the same node name; fails with {@link ElectionException} if this node withdraws first,
    *     or if the elections are closed
    * @throws IllegalStateException if this election has another contender
+   * @throws ConfigurationException if the node's settings have health checks, or a candidacy in
+   *     this election, that the program does not use
    */
   CompletionStage<Void> campaign(Candidacy candidacy, Contender contender);
 

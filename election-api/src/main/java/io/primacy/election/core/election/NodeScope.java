@@ -1,11 +1,11 @@
 package io.primacy.election.core.election;
 
-import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.session.Peers;
 import io.primacy.election.core.session.RefusedWrites;
 import io.primacy.election.core.session.Session;
+import io.primacy.election.internal.UnappliedSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +45,8 @@ public interface NodeScope {
 
   RefusedWrites refusedWrites();
 
+  UnappliedSettings unappliedSettings();
+
   /** Returns the rules with a snapshot of the session, the other nodes and the time. */
   ElectionRules rules();
 
@@ -61,7 +63,7 @@ public interface NodeScope {
   <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
 
   /** Called when the node becomes a candidate in an election. */
-  void onCampaign(String election, Candidacy candidacy);
+  void onCampaign(String election);
 
   /** Called after an election has handled an event, so that the node can check its new state. */
   void onElectionSettled(Part part);

@@ -1,6 +1,7 @@
 package io.primacy.election.core.shards;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
@@ -88,12 +89,12 @@ final class Membership {
     });
   }
 
-  /** Joins an election. The result fails if the application itself is already a candidate there. */
+  /** Joins an election. The result fails if the node refuses the campaign. */
   static CompletionStage<Void> campaign(
       LeaderElection election, Candidacy candidacy, Contender contender) {
     try {
       return election.campaign(candidacy, contender);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | ConfigurationException e) {
       return CompletableFuture.failedFuture(new ElectionException(String.valueOf(e.getMessage())));
     }
   }
