@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ElectionsConfigTest extends LakeConfigurations {
@@ -142,30 +140,42 @@ class ElectionsConfigTest extends LakeConfigurations {
   }
 
   @Test
-  void spacesAroundATextAreIgnoredWithAWarning() {
-    try (LogCapture log = LogCapture.of(Level.WARNING, ConfigReader.class)) {
-      ElectionsConfig config =
-          parse(with("election.namespace", " demo", "election.timing.lease", " 4s "));
-      assertEquals("demo", config.namespace());
-      assertThat(log.records())
-          .extracting(line -> line.getParameters()[0])
-          .containsExactly("primacy.election.namespace");
-    }
+  void spacesAroundATextAndTheCaseOfAKeyAreIgnored() {
+    ElectionsConfig config =
+        parse(with("PRIMACY.Election.Namespace", " Demo\t", "election.LAKE.Connect", "db1:2181"));
+
+    assertEquals("Demo", config.namespace());
+    assertEquals("db1:2181", config.settings().get(LakeProvider.CONNECT));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          lake.connect  | hunter2\u00A0   | invisible character U+00A0
+          lake.connect  | hunter2/${SITE}  | was not replaced
+          lake.connect  | hunter2 # old    | comment
+          lake.password | ${hunter2}       | was not replaced
+          """)
+  void aValueThatIsNotWhatItSeemsIsRefusedWithoutShowingIt(String key, String value, String cure) {
+    ElectionsConfig.Builder builder = ElectionsConfig.builder().provider(new LakeProvider());
+    with("election." + key, value).forEach(builder::set);
+
+    assertThat(assertThrows(ConfigurationException.class, builder::build).problems())
+        .singleElement()
+        .asString()
+        .contains("primacy.election." + key, cure)
+        .doesNotContain("hunter2");
   }
 
   @Test
-  void aCommentInAValueGetsAWarningEvenIfTheConfigurationIsRefused() {
-    try (LogCapture log = LogCapture.of(Level.WARNING, ConfigReader.class)) {
-      assertThrows(
-          ConfigurationException.class,
-          () -> ElectionsConfig.parse(Map.of("election.lake.password", "hunter2 # old")));
-      assertThat(log.records())
-          .extracting(line -> line.getParameters()[0])
-          .singleElement()
-          .asString()
-          .contains("primacy.election.lake.password", "comment")
-          .doesNotContain("hunter2");
-    }
+  void aPasswordMayContainAnything() {
+    String password = " a${b} # c\u00A0 ";
+    ElectionsConfig.Builder builder = ElectionsConfig.builder().provider(new LakeProvider());
+    with("election.lake.password", password).forEach(builder::set);
+
+    assertEquals(password, builder.build().settings().get(LakeProvider.PASSWORD));
   }
 
   @Test

@@ -21,7 +21,8 @@ public final class ValueChecks {
   private static final Pattern SHELL_SYNTAX = Pattern.compile("~/|\\$[A-Z_]{2}|%[A-Z_]{2,}+%");
   private static final Pattern QUOTE = Pattern.compile("[\"'\\p{Pi}\\p{Pf}\\u201A\\u201E]");
   private static final Pattern COMMENT = Pattern.compile("^#\\s|\\s(#|//|!(?![=~]))");
-  private static final Pattern PASSWORD = Pattern.compile("(?i)pass|pwd|secret|token|credential");
+  private static final Pattern PASSWORD =
+      Pattern.compile("(?i)pass|pwd|phrase|secret|token|credential");
 
   private static final String UNRESOLVED =
       "${...} in this value was not replaced. Set its variable, or write the value itself";

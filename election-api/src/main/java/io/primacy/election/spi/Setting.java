@@ -162,8 +162,9 @@ public final class Setting<T> {
   }
 
   /**
-   * Declares that all keys under {@code name.} are passed unchanged to the store's own library.
-   * Read them with {@link Settings#below}.
+   * Declares that all keys under {@code name.} are passed to the store's own library. They keep
+   * their case, and those that name a password keep the spaces around their value. Read them with
+   * {@link Settings#below}.
    */
   public static Setting<String> passThrough(String name, String meaning) {
     return new Setting<>(

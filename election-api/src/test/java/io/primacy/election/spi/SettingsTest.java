@@ -40,11 +40,11 @@ class SettingsTest {
   }
 
   @Test
-  void passThroughSettingsKeepTheirKeysAndValues() {
+  void passThroughSettingsKeepTheirKeysAndTheSpacesOfAPassword() {
     Settings settings =
-        check(Map.of("connect", "x", "client.a.b", " 1 ", "client.c", "", "client.d", "2"));
+        check(Map.of("connect", "x", "client.a.B", " 1 ", "client.c", "", "client.password", "2 "));
     assertEquals(List.of(), problems);
-    assertEquals(Map.of("a.b", " 1 ", "c", "", "d", "2"), settings.below(CLIENT));
+    assertEquals(Map.of("a.B", "1", "c", "", "password", "2 "), settings.below(CLIENT));
   }
 
   @Test

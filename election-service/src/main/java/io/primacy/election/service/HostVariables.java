@@ -1,13 +1,15 @@
 package io.primacy.election.service;
 
+import io.primacy.election.service.internal.config.Origin;
+import io.primacy.election.service.internal.config.Problems;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Nearest;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,35 +24,36 @@ final class HostVariables {
   private static final Set<String> COMMAND_VARIABLES =
       Set.of("PRIMACY_ELECTION", "PRIMACY_DATABASE_PASSWORD");
 
+  /** What Kubernetes and Docker append to the name of a service. */
+  private static final Pattern SERVICE_LINK = Pattern.compile("_(SERVICE_HOST|PORT)($|_)");
+
   private final Set<String> variables;
 
   HostVariables(Set<String> names) {
     variables = names.stream().map(HostVariables::asVariable).collect(Collectors.toSet());
   }
 
-  /** Returns the settings without those keys. */
-  Map<String, ?> removeFrom(Map<String, ?> settings) {
-    Map<String, Object> remaining = new LinkedHashMap<>(settings);
-    remaining.entrySet().removeIf(entry -> isForeign(entry.getKey()) && !isNestedSection(entry));
-    return remaining;
+  /** Removes those keys, and reports each one that looks like a misspelt section. */
+  void removeFrom(Map<String, ?> settings, Problems problems) {
+    for (String key : settings.keySet()) {
+      if (isForeign(key)
+          && !ServiceConfigReader.isInSection(key)
+          && !SERVICE_LINK.matcher(asVariable(key)).find()
+          && !COMMAND_VARIABLES.contains(asVariable(key))) {
+        closestSection(asVariable(key))
+            .ifPresent(section -> problems.add(key, Origin.APPLICATION, message(key, section)));
+      }
+    }
+    settings.entrySet().removeIf(entry -> isForeign(entry.getKey()) && !isNestedSection(entry));
   }
 
   /* A variable yields a single value, so a map comes from a file, even if it has the same name. */
   private static boolean isNestedSection(Map.Entry<String, ?> entry) {
-    return entry.getValue() instanceof Map && ServiceConfigReader.isInSection(entry.getKey());
+    return entry.getValue() instanceof Map;
   }
 
-  /** Returns a warning for each of those keys that looks like a misspelt section. */
-  List<String> warnings(Set<String> keys) {
-    return keys.stream()
-        .filter(key -> isForeign(key) && !ServiceConfigReader.isInSection(key))
-        .flatMap(
-            key -> closestSection(asVariable(key)).map(section -> warning(key, section)).stream())
-        .toList();
-  }
-
-  private static String warning(String key, String section) {
-    return "%s, from the environment variable %s, has no effect. Closest section: primacy.%s."
+  private static String message(String key, String section) {
+    return "%s, from the environment variable %s, has no effect. Correct or rename the variable. Closest section: primacy.%s."
         .formatted(Excerpt.of(key), Excerpt.of(asVariable(key)), section);
   }
 

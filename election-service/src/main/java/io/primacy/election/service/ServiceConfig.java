@@ -8,11 +8,9 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
-import io.primacy.election.service.internal.config.ByteOrderMark;
-import io.primacy.election.service.internal.config.MisplacedKeys;
+import io.primacy.election.service.internal.config.CandidacyReader;
+import io.primacy.election.service.internal.config.Source;
 import io.primacy.election.spi.ElectionProvider;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,43 +47,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceConfig {
 
-  private static final Logger LOG = System.getLogger(ServiceConfig.class.getName());
-
   private final ServiceConfigReader.Result parsed;
 
-  /** The candidacies, including any whose key is hidden by a byte-order mark at its start. */
-  private final Map<String, Candidacy> candidaciesWithHidden;
-
   ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store, Set<String> variables) {
-    ByteOrderMark given = new ByteOrderMark(settings);
-    HostVariables host = new HostVariables(variables);
-    host.warnings(given.all().keySet()).forEach(ServiceConfig::warn);
-    MisplacedKeys.find(
-        MisplacedKeys.flatten(given.all()),
-        () -> store == null ? Elections.providers() : List.of(store),
-        (key, meant, message) -> warn(message));
-    parsed =
-        given.read(
-            values -> new ServiceConfigReader(host.removeFrom(values)).read(store),
-            key -> warn(ByteOrderMark.warning(key)));
-    parsed.warnings().forEach(ServiceConfig::warn);
-    candidaciesWithHidden = new ServiceConfigReader(given.all()).candidaciesWithoutThrowing();
-  }
-
-  private static void warn(String message) {
-    LOG.log(Level.WARNING, "{0}", message);
+    Source source = ApplicationSettings.read(settings, store, new HostVariables(variables));
+    parsed = ServiceConfigReader.read(source, store);
   }
 
   /**
    * Reads the sections {@code election}, {@code elections}, {@code health}, {@code database} and
    * {@code lifecycle} of {@code primacy}. Does not contact the store. The last three take effect
    * only through {@link ElectionService.Builder#configure}, and {@code elections} also through
-   * {@link #candidacy}. A node that campaigns without them logs a warning.
+   * {@link #candidacy}. A campaign without them throws.
    *
    * @param settings flat keys, as in {@link java.util.Properties}, or the nested maps and lists of
-   *     a HOCON, YAML or JSON parser. Keys outside {@code primacy} are ignored, and so are keys
-   *     outside these sections that a framework has made from environment variables, such as {@code
-   *     PRIMACY_OPTS}
+   *     a HOCON, YAML or JSON parser. Keys may be in any letter case. Keys outside {@code primacy}
+   *     are ignored, unless they are settings that lack this prefix. So are keys outside these
+   *     sections that a framework has made from environment variables, such as {@code PRIMACY_OPTS}
    * @throws ConfigurationException listing all problems
    */
   public static ServiceConfig parse(Map<?, ?> settings) {
@@ -110,14 +88,10 @@ public final class ServiceConfig {
    * @throws ConfigurationException listing all problems
    */
   public static Map<String, Candidacy> parseCandidacies(Map<?, ?> settings) {
-    return new ByteOrderMark(settings)
-        .read(
-            values -> new ServiceConfigReader(values).candidacies(),
-            key -> {
-              if (key.startsWith("primacy.elections")) {
-                warn(ByteOrderMark.warning(key));
-              }
-            });
+    Source source = source(settings);
+    Map<String, Candidacy> candidacies = CandidacyReader.read(source.primacy());
+    source.problems().throwIfAny();
+    return candidacies;
   }
 
   /**
@@ -125,13 +99,14 @@ public final class ServiceConfig {
    * dependency injector can bind these, so that a wrong priority does not also look like a missing
    * election.
    *
-   * @throws ConfigurationException if a value is null, or is set twice
+   * @throws ConfigurationException if the settings are too large, or nested too deeply
    */
   public static List<String> electionNames(Map<?, ?> settings) {
-    return List.copyOf(
-        new ServiceConfigReader(new ByteOrderMark(settings).all())
-            .candidaciesWithoutThrowing()
-            .keySet());
+    return List.copyOf(CandidacyReader.read(source(settings).primacy()).keySet());
+  }
+
+  private static Source source(Map<?, ?> settings) {
+    return ApplicationSettings.read(settings, null, new HostVariables(System.getenv().keySet()));
   }
 
   /** Returns the node, namespace, store and timing, for {@link Elections#open}. */
@@ -153,7 +128,7 @@ public final class ServiceConfig {
    * @throws ConfigurationException if {@code primacy.elections} does not list it
    */
   public Candidacy candidacy(String election) {
-    Candidacy candidacy = findRequiredCandidacy(election);
+    Candidacy candidacy = candidacies().get(election);
     if (candidacy == null) {
       throw new ConfigurationException(
           List.of(
@@ -161,14 +136,6 @@ public final class ServiceConfig {
                   .formatted(candidacies().keySet(), election)));
     }
     return candidacy;
-  }
-
-  /**
-   * Returns the candidacy in an election without which the application cannot start, even if a
-   * byte-order mark hides its key. Returns null if there is none.
-   */
-  @Nullable Candidacy findRequiredCandidacy(String election) {
-    return candidacies().getOrDefault(election, candidaciesWithHidden.get(election));
   }
 
   List<CheckConfig> checks() {

@@ -2,27 +2,27 @@ package io.primacy.election.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
-import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.logging.Level;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,10 +45,6 @@ final class ConfiguredServiceTest {
 
   private final VirtualTime time = VirtualTime.seeded(1);
   private final SimulatedStore store = SimulatedStore.in(time);
-  @AutoClose private final LogCapture log = LogCapture.of(Level.WARNING, ServiceConfig.class);
-
-  @AutoClose
-  private final LogCapture unapplied = LogCapture.of(Level.WARNING, UnappliedSettings.class);
 
   @Test
   void checksInCodeAddToThoseInTheFile() throws IOException {
@@ -60,7 +56,6 @@ final class ConfiguredServiceTest {
     assertThat(service.status().checks())
         .extracting(HealthCheck.Status::name)
         .containsExactlyInAnyOrder("disk", "broker", "database");
-    assertThat(unapplied.messages()).isEmpty();
   }
 
   @Test
@@ -103,26 +98,27 @@ final class ConfiguredServiceTest {
     "attributes.site = a, attributes",
     "failback.hold-off = 30s, failback"
   })
-  void aCampaignWithoutItsConfiguredCandidacyGetsOneWarning(String line, String setting)
+  void aCampaignWithoutItsConfiguredCandidacyIsRefused(String line, String setting)
       throws IOException {
-    Elections elections = open(parse(NODE + LEDGER + "primacy.elections[0]." + line));
-    elections.election("ledger").campaign(Candidacy.plain());
-    elections.election("ledger").campaign(Candidacy.plain());
-    time.advance(Duration.ofSeconds(1));
+    LeaderElection ledger =
+        open(parse(NODE + LEDGER + "primacy.elections[0]." + line)).election("ledger");
 
-    assertThat(unapplied.messages())
-        .singleElement()
-        .asString()
-        .contains("primacy.elections (" + setting + ")");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> ledger.campaign(Candidacy.plain()))
+          .isInstanceOf(ConfigurationException.class)
+          .hasMessageContaining("primacy.elections (" + setting + ")");
+    }
+    time.advance(Duration.ofSeconds(30));
+    assertThat(ledger.leadership()).isEmpty();
   }
 
   @Test
   void aCandidacyInCodeDoesNotHideADroppedSetting() throws IOException {
     ServiceConfig config = parse(NODE + LEDGER + "primacy.elections[0].failback.hold-off = 30s");
-    open(config).election("ledger").campaign(Candidacy.plain().withPriority(3));
-    time.advance(Duration.ofSeconds(1));
 
-    assertThat(unapplied.messages()).singleElement().asString().contains("(failback)");
+    assertThatThrownBy(
+            () -> open(config).election("ledger").campaign(Candidacy.plain().withPriority(3)))
+        .hasMessageContaining("(failback)");
   }
 
   @Test
@@ -130,43 +126,55 @@ final class ConfiguredServiceTest {
     ServiceConfig config = parse(NODE + LEDGER + "primacy.elections[0].priority = 10");
     Elections elections = open(config);
     elections.election("ledger").campaign(config.candidacy("ledger").withPriority(11));
+    elections.election("ledger").campaign(Candidacy.plain());
     elections.election("reports").campaign(Candidacy.plain());
-    time.advance(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(5));
 
-    assertThat(unapplied.messages()).isEmpty();
+    assertThat(elections.election("ledger").leadership()).isPresent();
+    assertThat(elections.election("reports").leadership()).isPresent();
   }
 
   @ParameterizedTest
-  @CsvSource({"every = 19s, 0", "every = 20s, 1", "window = 10s, 1", "fall = 12, 1"})
-  void aClockCheckThatCannotSeeAJumpGetsAWarning(String line, int warnings) throws IOException {
-    parse(NODE + "primacy.health.checks.time.type = clock\nprimacy.health.checks.time." + line);
+  @ValueSource(strings = {"every = 20s", "window = 10s", "fall = 12"})
+  void aClockCheckThatCannotSeeAJumpIsRefused(String line) throws IOException {
+    String check = NODE + "primacy.health.checks.time.type = clock\nprimacy.health.checks.time.";
 
-    assertThat(log.messages())
-        .hasSize(warnings)
-        .allMatch(text -> text.contains("primacy.health.checks.time.window"));
+    assertThat(parse(check + "every = 19s").checks()).hasSize(1);
+    assertThatThrownBy(() -> parse(check + line))
+        .hasMessageContaining("primacy.health.checks.time.window");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PRIMACY_OPTS",
+        "PRIMACY_KEYSTORE_PASSWORD",
+        "PRIMACY_PORT_8080_TCP",
+        "PRIMACY_DATABASES_SERVICE_HOST",
+        "PRIMACY_DATABASE_PASSWORD",
+        "PRIMACY_ELECTION"
+      })
+  void aVariableOfTheHostDoesNotStopAStart(String variable) {
+    String key = variable.toLowerCase(Locale.ROOT).replace('_', '.');
+    Map<String, String> settings = Map.of("primacy.election.node", "n1", key, "a", variable, "a");
+
+    assertThat(new ServiceConfig(settings, store, Set.of(variable)).elections().node())
+        .isEqualTo("n1");
+    assertThatThrownBy(() -> new ServiceConfig(settings, store, Set.of()), "in a file")
+        .isInstanceOf(ConfigurationException.class);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "primacy.opts, PRIMACY_OPTS, 0",
-    "primacy.keystore.password, PRIMACY_KEYSTORE_PASSWORD, 0",
-    "primacy.port.8080.tcp, PRIMACY_PORT_8080_TCP, 0",
-    "primacy.database.password, PRIMACY_DATABASE_PASSWORD, 0",
-    "primacy.election, PRIMACY_ELECTION, 0",
-    "primacy.lifecycel.when.stuck, PRIMACY_LIFECYCEL_WHEN_STUCK, 1",
-    "primacy.life-cycle.when-stuck, PRIMACY_LIFE_CYCLE_WHEN_STUCK, 1"
+    "primacy.lifecycel.when.stuck, PRIMACY_LIFECYCEL_WHEN_STUCK",
+    "primacy.life-cycle.when-stuck, PRIMACY_LIFE_CYCLE_WHEN_STUCK"
   })
-  void aVariableOfTheHostDoesNotStopAStart(String key, String variable, int warnings) {
+  void aMisspeltVariableIsRefused(String key, String variable) {
     Map<String, String> settings = Map.of("primacy.election.node", "n1", key, "secret");
 
-    assertThat(new ServiceConfig(settings, store, Set.of(variable)).elections().node())
-        .isEqualTo("n1");
-
-    assertThat(log.messages())
-        .hasSize(warnings)
-        .allMatch(text -> text.contains("primacy.lifecycle") && !text.contains("secret"));
-    assertThatThrownBy(() -> new ServiceConfig(settings, store, Set.of()), "in a file")
-        .isInstanceOf(ConfigurationException.class);
+    assertThatThrownBy(() -> new ServiceConfig(settings, store, Set.of(variable)))
+        .hasMessageContainingAll(variable, "primacy.lifecycle")
+        .hasMessageNotContaining("secret");
   }
 
   @Test
@@ -178,47 +186,77 @@ final class ConfiguredServiceTest {
   }
 
   @Test
-  void aCampaignWithoutTheSectionsGetsOneWarning() throws IOException {
+  void aCampaignWithoutTheSectionsIsRefused() throws IOException {
     Elections elections = open(parse(NODE + LEDGER + SECTIONS));
-    elections.election("ledger").campaign(Candidacy.plain());
-    elections.election("reports").campaign(Candidacy.plain());
-    time.advance(Duration.ofSeconds(1));
 
-    assertThat(unapplied.messages())
-        .singleElement()
-        .asString()
-        .contains("primacy.health and primacy.database and primacy.lifecycle");
+    for (String election : List.of("ledger", "reports")) {
+      assertThatThrownBy(() -> elections.election(election).campaign(Candidacy.plain()))
+          .hasMessageContaining("primacy.health and primacy.database and primacy.lifecycle");
+    }
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "\uFEFF", "\uFEFFprimacy.", "\uFEFF  primacy.", "\u00EF\u00BB\u00BFprimacy."})
-  void aNamespaceThatOlderNodesIgnoreOnlyGetsAWarning(String prefix) throws IOException {
-    assertThat(parse(prefix + "election.namespace = pay\n" + NODE).elections().namespace())
-        .isEqualTo("default");
-    assertThat(log.messages())
+      strings = {
+        "\uFEFFprimacy.election.namespace = pay",
+        "\uFEFF  primacy.election.namespace = pay",
+        "\u00EF\u00BB\u00BFprimacy.election.namespace = pay",
+        "\uFEFF#primacy.election.shared = true\nprimacy.election.namespace = pay",
+        "Primacy.election.namespace = pay",
+        "primacy.Election.NAMESPACE = pay \t\r",
+        "PRIMACY.ELECTION.NAMESPACE = pay\nprimacy.election.namespace = pay",
+        "election.namespace = other\nprimacy.election.namespace = pay"
+      })
+  void anOrdinaryFileReadsLikeACleanOne(String lines) throws IOException {
+    assertThat(parse(lines + "\n" + NODE).elections().namespace()).isEqualTo("pay");
+  }
+
+  @Test
+  void allKeysMayBeInCapitals() throws IOException {
+    ServiceConfig config = parse((NODE + LEDGER).toUpperCase(Locale.ROOT));
+
+    assertThat(config.elections().node()).isEqualTo("N1");
+    assertThat(config.candidacies()).containsOnlyKeys("LEDGER");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "election.namespace = pay, Write primacy.election.namespace",
+    "\uFEFFelection.namespace = pay, Write primacy.election.namespace",
+    "\u00A0\u00A0\u00A0primacy.election.namespace = pay, <U+00A0>primacy.election.namespace",
+    "primcy.election.namespace = pay, Write primacy.election.namespace",
+    "PRIMACY.ELECTION.NAMESPACE = pay, differs in case",
+    "Primacy.Elections[1].Name = a, differs in case",
+    "elections[0].eligible = false, Write primacy.elections[0].eligible",
+    "health.checks.disk.type = disk, Write primacy.health.checks.disk.type",
+    "\uFEFFprimacy.election.node = n2, is set twice",
+    "Primacy.election.node = n2, is set twice",
+    "primacy.election.namespace = ${SITE}, was not replaced",
+    "primacy.election.namespace = pay # old, comment"
+  })
+  void anAmbiguousLineIsRefused(String line, String message) {
+    assertThat(
+            assertThrows(ConfigurationException.class, () -> parse(line + "\n" + NODE + LEDGER))
+                .problems())
         .singleElement()
         .asString()
-        .contains("primacy.election.namespace", "stop all nodes");
+        .contains(message);
   }
 
   @Test
-  void theApplicationsOwnKeysGetNoWarning() throws IOException {
-    parse("\uFEFFelection.day = 1\ndatabase.url = a\nhealth.port = 1\nelection.node = n1\n" + NODE);
+  void theApplicationsOwnKeysAreIgnored() throws IOException {
+    String own =
+        """
+        \uFEFFelection.day = 1
+        elections = 3
+        database.servers.a.url = a
+        health.checks.a.type = ping
+        privacy.policy = a
+        ELECTION_NAMESPACE = a
+        election.node = other
+        """;
 
-    assertThat(log.messages()).isEmpty();
-  }
-
-  @Test
-  void aHiddenKeyIsReadIfTheStartNeedsIt() throws IOException {
-    assertThat(parse("\uFEFF" + NODE).elections().node()).isEqualTo("n1");
-    assertThat(parse("\uFEFF" + LEDGER + NODE + "primacy.elections[0].priority = 1").candidacies())
-        .containsOnlyKeys("ledger");
-
-    ServiceConfig config = parse("\uFEFF" + LEDGER + NODE);
-    assertThat(config.candidacies()).isEmpty();
-    assertThat(config.candidacy("ledger")).isEqualTo(Candidacy.plain());
-    builder(config).components("ledger", new Idle("a")).validate();
+    assertThat(parse(own + NODE).elections().node()).isEqualTo("n1");
   }
 
   @Test
@@ -249,50 +287,43 @@ final class ConfiguredServiceTest {
   }
 
   @Test
-  void spacesAfterAUserGetAWarning() throws IOException {
-    parse(NODE + SECTIONS + "primacy.database.servers.a.user = app ");
-
-    assertThat(log.messages()).singleElement().asString().contains("a.user: the spaces at the end");
+  void aNameThatTheApplicationsParserMayHaveChangedIsRefused() {
+    assertThat(ServiceConfig.parse(Map.of("primacy.election.node", 7), store).elections().node())
+        .isEqualTo("7");
+    for (Object parsed : List.of(1.10, false)) {
+      assertThatThrownBy(() -> ServiceConfig.parse(Map.of("primacy.election.node", parsed), store))
+          .hasMessageContainingAll("primacy.election.node has been read as " + parsed, "quotes");
+    }
   }
 
   @Test
-  void aCommentAfterAPasswordGetsAWarningWithoutIt() throws IOException {
-    parse(NODE + SECTIONS + "primacy.database.servers.a.password = hidden # old");
-
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("a.password", "comment")
-        .doesNotContain("hidden");
-  }
-
-  @Test
-  void numbersGetAWarningOnlyAsArguments() {
-    Map<String, ?> checks =
+  void numbersAndFlagsNeedNoQuotesWhereTheyAreExpected() {
+    Map<String, ?> settings =
         Map.of(
-            "a", Map.of("type", "script", "command", List.of("echo", 755)),
-            "b", Map.of("type", "http", "url", "http://127.0.0.1:1", "status", List.of(200, 204)));
+            "primacy.election",
+            Map.of("node", "n1", "shared", true, "timing.clock-drift", 0.02),
+            "primacy.health.checks",
+            Map.of(
+                "a", Map.of("type", "script", "command", List.of("sleep", 1)),
+                "b.Local",
+                    Map.of(
+                        "type", "http", "url", "http://127.0.0.1:1", "status", List.of(200, 204))));
 
-    ServiceConfig.parse(
-        Map.of("primacy.election.node", "n1", "primacy.health.checks", checks), store);
-
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("a.command: put each value in quotes");
+    assertThat(ServiceConfig.parse(settings, store).checks())
+        .extracting(CheckConfig::name)
+        .containsExactlyInAnyOrder("a", "b.Local");
   }
 
   @Test
-  void aValueBesideAListGetsAWarning() throws IOException {
-    parse(
-        NODE
-            + """
-            primacy.health.checks.a.type = script
-            primacy.health.checks.a.command = false
-            primacy.health.checks.a.command[0] = true
-            """);
+  void aValueBesideAListIsRefused() {
+    String check =
+        """
+        primacy.health.checks.a.type = script
+        primacy.health.checks.a.command = false
+        primacy.health.checks.a.command[0] = true
+        """;
 
-    assertThat(log.messages()).singleElement().asString().contains("a.command is set both");
+    assertThatThrownBy(() -> parse(NODE + check)).hasMessageContaining("a.command is set both");
   }
 
   @Test

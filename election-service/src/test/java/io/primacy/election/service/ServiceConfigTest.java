@@ -125,7 +125,7 @@ final class ServiceConfigTest {
           elections[0].eligible                | maybe  | write true or false
           elections[0].name                    | a b    | name = 'a b'
           elections[0].attributes.health       | good   | written by the node itself
-          elections[0].failback                | true   | set primacy.elections[0].failback.hold-off
+          elections[0].failback                | true   | primacy.elections[0].failback.hold-off = 30s
           elections[0].failback.hold-off       | 30     | failback.hold-off = '30'
           elections[0].failback.hold-off       | 1ms    | failback.hold-off = 1ms
           elections[0].failback.moves-per-hour | 3      | failback.hold-off is missing
@@ -154,7 +154,7 @@ final class ServiceConfigTest {
             assertThrows(ConfigurationException.class, () -> ServiceConfig.parse(settings))
                 .details())
         .extracting(Problem::key)
-        .containsExactly("primacy.election.provider", "primacy.elections[0].priority");
+        .containsExactly("primacy.elections[0].priority", "primacy.election.provider");
   }
 
   @Test
@@ -167,7 +167,7 @@ final class ServiceConfigTest {
   void aMapThatContainsItselfIsRefused() {
     settings.put("primacy", settings);
 
-    assertThatThrownBy(this::parse).hasMessageContaining("nested too deeply");
+    assertThatThrownBy(this::parse).hasMessageContaining("nested more than 32 levels");
   }
 
   @Test
@@ -190,11 +190,22 @@ final class ServiceConfigTest {
         .hasMessage("primacy.election.vault.password must be a string. Put it in quotes.");
   }
 
+  @Test
+  void anOptionForALibraryMayBeANumberOrAFlag() {
+    settings.put("primacy.election.vault.client", Map.of("useSasl", false, "ratio", 0.5));
+
+    assertThat(
+            ServiceConfig.parse(settings, new Vault()).elections().settings().below(Vault.CLIENT))
+        .isEqualTo(Map.of("useSasl", "false", "ratio", "0.5"));
+  }
+
   private ServiceConfig parse() {
     return ServiceConfig.parse(settings, store);
   }
 
   private static final class Vault implements ElectionProvider {
+    static final Setting<String> CLIENT = Setting.passThrough("client", "an option");
+
     @Override
     public String name() {
       return "vault";
@@ -202,7 +213,7 @@ final class ServiceConfigTest {
 
     @Override
     public List<Setting<?>> settings() {
-      return List.of(Setting.text("password", "the password").optional().secret());
+      return List.of(Setting.text("password", "the password").optional().secret(), CLIENT);
     }
 
     @Override

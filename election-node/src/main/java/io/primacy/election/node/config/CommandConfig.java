@@ -68,7 +68,7 @@ public final class CommandConfig {
    * @throws ConfigurationException listing all problems
    */
   public static CommandConfig read(Path file) {
-    return new ConfigFormat(file).read();
+    return new NodeConfigReader(file).readForCommands();
   }
 
   /**

@@ -1,186 +1,111 @@
 package io.primacy.election.node.config;
 
-import static io.primacy.election.node.config.SourceFiles.refused;
-
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigList;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigResolveOptions;
-import com.typesafe.config.ConfigValue;
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.service.internal.config.SettingTree;
-import java.util.Collection;
+import io.primacy.election.Providers;
+import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.service.internal.config.MisplacedKeys;
+import io.primacy.election.service.internal.config.Origin;
+import io.primacy.election.service.internal.config.Source;
+import io.primacy.election.service.internal.config.Value;
+import io.primacy.election.spi.Excerpt;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses a HOCON file. If that fails, the error says where and why, without a value that may be a
- * secret.
+ * Reads a configuration file, whose extension decides its format. An operator command also accepts
+ * an application's file, which has other keys besides Primacy's. A standalone node does not.
  */
-record ConfigFile(SourceFiles files) {
+final class ConfigFile {
 
-  /*
-   * Matches the text that a syntax error quotes. It is removed, because it may be part of a
-   * password.
-   */
-  private static final Pattern QUOTED = Pattern.compile("'[^']{3,}'|\"[^\"]{3,}\"");
-  private static final Pattern LIBRARY_ADVICE =
-      Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
-  private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
+  private static final String NAMESPACE = "primacy.election.namespace";
+  private static final String SPRING_NAME = "spring.application.name";
 
-  private static final int MAX_DEPTH = ExpandedSize.MAX_DEPTH;
+  /** The keys that only the Spring Boot starter has. */
+  private static final Pattern STARTER_KEYS =
+      Pattern.compile("primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
 
-  /** Returns whether the file has valid HOCON syntax, without resolving substitutions. */
-  boolean isWellFormed() {
-    try {
-      files.parse();
-      return true;
-    } catch (ConfigException | ConfigurationException | StackOverflowError e) {
-      return false;
+  private ConfigFile() {}
+
+  static boolean isProperties(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".properties");
+  }
+
+  /** Reads the file of a standalone node or a witness, which may contain only Primacy's keys. */
+  static Source ofNode(Path file, Providers providers) {
+    Source source = read(file, providers);
+    Map<String, Value> foreign = new TreeMap<>(source.others());
+    source.values().keySet().stream()
+        .filter(STARTER_KEYS.asMatchPredicate())
+        .forEach(key -> foreign.put(key, source.values().get(key)));
+    source.removeIf(STARTER_KEYS.asMatchPredicate());
+    // One error for each top-level key is enough.
+    Set<String> reported = new HashSet<>();
+    foreign.entrySet().stream()
+        .sorted(Comparator.comparingInt(each -> each.getValue().origin().line()))
+        .filter(each -> reported.add(each.getKey().split("[.\\[]", 2)[0]))
+        .forEach(each ->
+            source
+                .problems()
+                .add(
+                    each.getKey(),
+                    each.getValue().origin(),
+                    Excerpt.of(each.getKey())
+                        + " is not a setting of a node. All of those begin with 'primacy.'. A"
+                        + " standalone node or witness refuses an application's file, because it"
+                        + " would take the application's place without doing its work. Correct the"
+                        + " key, or use a separate file."));
+    return source;
+  }
+
+  /** Reads any file for a command, which must find the same elections as the file's owner. */
+  static Source forCommand(Path file, Providers providers) {
+    Source source = read(file, providers);
+    source.removeEmptyParts();
+    source.removeIf(STARTER_KEYS.asMatchPredicate());
+    MisplacedKeys.refuse(source);
+    MisplacedKeys.refuseMixedCase(source);
+    if (isProperties(file) && !source.values().containsKey(NAMESPACE)) {
+      source
+          .others()
+          .forEach((key, name) -> {
+            if (key.equalsIgnoreCase(SPRING_NAME)) {
+              useAsNamespace(name, source);
+            }
+          });
     }
+    return source;
   }
 
-  /** Parses and resolves the whole file. */
-  SettingTree parse() {
-    return parse(Config::resolve);
+  /* The starter uses the application's name as the default namespace. */
+  private static void useAsNamespace(Value name, Source source) {
+    ValueChecks.problem(name.text())
+        .ifPresentOrElse(
+            cure ->
+                source.problems().add(SPRING_NAME, name.origin(), SPRING_NAME + ": " + cure + "."),
+            () ->
+                source.putIfAbsent(
+                    NAMESPACE,
+                    Value.of(name.text().strip().replaceAll("[^\\w.-]+", "-"), name.origin())));
   }
 
-  /**
-   * Parses an application's file and returns only the key {@code primacy}. Substitutions that only
-   * the application's own keys need may remain unresolved.
-   *
-   * @param wholeFileConsumer receives the whole file, in which only {@code primacy} is resolved
-   */
-  SettingTree parsePrimacySection(Consumer<Map<String, Object>> wholeFileConsumer) {
-    return parse(parsed -> {
-      Config primacy = resolvePrimacySection(parsed);
-      Map<String, Object> keys = toCollections(parsed.root());
-      keys.putAll(primacy.root());
-      wholeFileConsumer.accept(keys);
-      return primacy;
-    });
+  private static Source read(Path file, Providers providers) {
+    return isProperties(file)
+        ? PropertiesFile.read(file, providers)
+        : new HoconFile(file).read(providers, Map.of());
   }
 
-  private static Config resolvePrimacySection(Config parsed) {
-    Config primacy = ConfigFactory.parseString("primacy = ${?primacy}");
-    try {
-      // The first attempt is lenient: to look up one key of a merged object, the library resolves
-      // all its keys, including those that Primacy does not need.
-      Config lenient =
-          primacy.resolveWith(parsed, ConfigResolveOptions.defaults().setAllowUnresolved(true));
-      if (lenient.isResolved()) {
-        return lenient;
-      }
-    } catch (ConfigException e) {
-      // Falls through to the strict attempt, whose exception names the failing substitution.
-    }
-    return primacy.resolveWith(parsed);
+  static Origin mainFile(Path file, Origin.Syntax syntax) {
+    return new Origin(syntax, /* file= */ 0, String.valueOf(file.getFileName()), /* line= */ 0);
   }
 
-  /** Converts an object to nested maps and lists, as far as possible without resolving it. */
-  private static Map<String, Object> toCollections(ConfigObject object) {
-    Map<String, Object> keys = new TreeMap<>();
-    try {
-      object.forEach((key, value) -> keys.put(key, toCollections(value)));
-    } catch (ConfigException.NotResolved e) {
-      // The object is skipped, because its keys depend on an unresolved substitution.
-    }
-    return keys;
-  }
-
-  private static Object toCollections(ConfigValue value) {
-    return value instanceof ConfigObject object
-        ? toCollections(object)
-        : value instanceof ConfigList list
-            ? list.stream().map(ConfigFile::toCollections).toList()
-            : value;
-  }
-
-  private static SettingTree toSettingTree(ConfigValue value) {
-    if (value instanceof ConfigObject object) {
-      Map<String, SettingTree> fields = new TreeMap<>();
-      object.forEach((name, inner) -> fields.put(name, toSettingTree(inner)));
-      return SettingTree.object(fields, value.origin());
-    }
-    if (value instanceof ConfigList list) {
-      return SettingTree.list(
-          list.stream().map(ConfigFile::toSettingTree).toList(), value.origin());
-    }
-    // The library keeps a number's original text, but unwrapped() does not return it.
-    String written = value.unwrapped() == null ? "null" : value.atKey("text").getString("text");
-    return SettingTree.text(written, value.unwrapped(), value.origin());
-  }
-
-  private SettingTree parse(Function<Config, Config> resolver) {
-    try {
-      Config parsed = files.parse().toConfig();
-      if (files.isTooLarge()) {
-        throw refused(
-            files.name()
-                + ": the values are too large, because substitutions (${...}) repeat each other."
-                + " Write short values directly.");
-      }
-      Config config = resolver.apply(parsed);
-      if (isDeeperThan(MAX_DEPTH, config.root())) {
-        throw tooDeep();
-      }
-      return toSettingTree(config.root());
-    } catch (StackOverflowError e) { // The HOCON library recurses for each level of nesting.
-      throw tooDeep();
-    } catch (ConfigException.UnresolvedSubstitution e) {
-      throw refused(
-          locationPrefix(e) + describeUnresolved(e) + " Set it in the environment or in the file.");
-    } catch (ConfigException e) {
-      throw refused(
-          files
-              .syntaxErrorBefore(files.place(e.origin()))
-              .orElse(locationPrefix(e) + "is not HOCON: " + sanitizedMessage(e) + "."));
-    }
-  }
-
-  private static boolean isDeeperThan(int levels, ConfigValue value) {
-    Collection<ConfigValue> inner =
-        value instanceof ConfigObject object
-            ? object.values()
-            : value instanceof ConfigList list ? list : List.of();
-    return levels == 0
-        ? !inner.isEmpty()
-        : inner.stream().anyMatch(each -> isDeeperThan(levels - 1, each));
-  }
-
-  private ConfigurationException tooDeep() {
-    return refused(
-        files.name()
-            + ": objects and lists are nested more than "
-            + MAX_DEPTH
-            + " levels deep. Close each bracket where its part ends.");
-  }
-
-  private String locationPrefix(ConfigException e) {
-    return files.place(e.origin()) + ": ";
-  }
-
-  private static String describeUnresolved(ConfigException e) {
-    Matcher matcher = SUBSTITUTION.matcher(String.valueOf(e.getMessage()));
-    return (matcher.find() ? matcher.group() : "a substitution") + " has no value.";
-  }
-
-  /** Returns the library's message without its location, its advice and any quoted text. */
-  private static String sanitizedMessage(ConfigException e) {
-    String message = String.valueOf(e.getMessage());
-    int start = e.origin() == null ? -1 : message.indexOf(e.origin().description() + ": ");
-    String bare =
-        start < 0 ? message : message.substring(start + e.origin().description().length() + 2);
-    return QUOTED
-        .matcher(LIBRARY_ADVICE.matcher(bare).replaceFirst(""))
-        .replaceAll("'...'")
-        .strip();
+  static ConfigurationException refused(String problem) {
+    return new ConfigurationException(List.of(problem));
   }
 }

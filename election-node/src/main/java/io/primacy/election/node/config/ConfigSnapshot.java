@@ -7,7 +7,6 @@ import io.primacy.election.spi.Setting;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,49 +26,36 @@ public final class ConfigSnapshot {
   private final Path file;
   private final Map<String, String> values;
   private final Set<String> showableKeys;
-  private final Optional<String> nodeAsWritten;
 
   /** Returns the empty snapshot of a node that has no file, and therefore nothing to reload. */
   public static ConfigSnapshot empty() {
-    return new ConfigSnapshot(Path.of(""), Map.of(), Set.of(), Optional.empty());
+    return new ConfigSnapshot(Path.of(""), Map.of(), Set.of());
   }
 
-  private ConfigSnapshot(
-      Path file,
-      Map<String, String> values,
-      Set<String> showableKeys,
-      Optional<String> nodeAsWritten) {
-    this.nodeAsWritten = nodeAsWritten;
+  private ConfigSnapshot(Path file, Map<String, String> values, Set<String> showableKeys) {
     this.file = file;
     this.values = Map.copyOf(values);
     this.showableKeys = Set.copyOf(showableKeys);
   }
 
   static ConfigSnapshot of(
-      Path file,
-      Section primacy,
-      Map<String, String> interpretedValues,
-      Set<String> reloadableSections,
-      ElectionProvider provider,
-      Optional<String> nodeAsWritten) {
+      Path file, Section primacy, Set<String> reloadableSections, ElectionProvider provider) {
     Map<String, String> values = new TreeMap<>();
     Set<String> showableKeys = new HashSet<>();
     primacy
         .values()
         .forEach((name, value) -> {
           String section = name.replaceFirst("[.\\[].*", "");
-          if (reloadableSections.contains(section)) {
+          if (reloadableSections.contains(section) || value.isEmptyObject()) {
             return;
           }
           String key = primacy.key() + "." + name;
-          // Stores the value as it was interpreted, because the same text can yield a different
-          // name after an edit has turned a HOCON file into properties.
-          values.put(key, interpretedValues.getOrDefault(name, value));
+          values.put(key, value.text());
           if (NON_SECRET_SECTIONS.contains(section) || isSafeToShow(name, provider)) {
             showableKeys.add(key);
           }
         });
-    return new ConfigSnapshot(file, values, showableKeys, nodeAsWritten);
+    return new ConfigSnapshot(file, values, showableKeys);
   }
 
   boolean hasFile() {
@@ -78,14 +64,6 @@ public final class ConfigSnapshot {
 
   Path file() {
     return file;
-  }
-
-  /**
-   * Returns the node name as written in the file, if HOCON read it as a number and so changed it,
-   * as from 01 to 1.
-   */
-  public Optional<String> nodeAsWritten() {
-    return nodeAsWritten;
   }
 
   /** Describes each key whose value differs in a later version of the file. */

@@ -1,17 +1,14 @@
 package io.primacy.election.node.config;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.node.config.ConfigFormat.Format;
+import io.primacy.election.node.backends.InstalledBackends;
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Setting;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -72,30 +69,31 @@ public final class SecretVariables {
 
   private static Set<String> inFile(
       Path file, ElectionsConfig store, Map<String, String> environment) {
-    if (new ConfigFormat(file).detect() == Format.PROPERTIES) {
+    if (ConfigFile.isProperties(file)) {
       return Set.of(); // Properties have no substitutions.
     }
     Set<String> declared =
         Stream.concat(
                 secretKeys("", store),
-                store.moveFrom().stream().flatMap(old -> secretKeys(SharedNames.MOVE_FROM, old)))
+                store.moveFrom().stream()
+                    .flatMap(old -> secretKeys(NodeConfigReader.MOVE_FROM, old)))
             .collect(Collectors.toSet());
     Set<String> found = new TreeSet<>();
-    Config marked = SourceFiles.of(file).parse().toConfig().withFallback(marks(environment));
-    for (var setting : marked.resolve().getConfig("primacy.election").entrySet()) {
-      String key = String.join(".", ConfigUtil.splitPath(setting.getKey()));
-      // A store also passes on properties that it does not declare, such as ssl.keyStore.password.
-      boolean isSecret = declared.contains(key) || key.matches(UrlPasswords.KEY);
-      found.addAll(inValue(String.valueOf(setting.getValue().unwrapped()), isSecret, environment));
-    }
+    Map<String, String> marks = new HashMap<>(environment);
+    marks.replaceAll((name, _) -> MARK + name + MARK);
+    new HoconFile(file)
+        .read(InstalledBackends.providers(), marks)
+        .primacy()
+        .section("election", "")
+        .values()
+        .forEach((element, value) -> {
+          String key = Section.withoutIndex(element);
+          // A store also passes on properties that it does not declare, such as
+          // ssl.keyStore.password.
+          boolean isSecret = declared.contains(key) || key.matches(UrlPasswords.KEY);
+          found.addAll(inValue(value.text(), isSecret, environment));
+        });
     return Set.copyOf(found);
-  }
-
-  private static Config marks(Map<String, String> environment) {
-    Properties marks = new Properties();
-    environment.keySet().forEach(name -> marks.put(name, MARK + name + MARK));
-    // A variable with a name like primacy.election.node must not become a setting.
-    return ConfigFactory.parseProperties(marks).withoutPath("primacy");
   }
 
   /*

@@ -82,25 +82,6 @@ final class StartupMonitor {
     }
   }
 
-  /**
-   * Returns a hint if the node's name is an unquoted number, or else "". HOCON reads 1.1 and 1.10
-   * as the same number, so two such nodes would share a name.
-   */
-  private String numericNameHint() {
-    return config
-        .snapshot()
-        .nodeAsWritten()
-        .map(written ->
-            " The configuration contains primacy.election.node = "
-                + written
-                + " without quotes, which is the number "
-                + config.elections().node()
-                + ", and may therefore clash with another node's name. Write \""
-                + written
-                + "\".")
-        .orElse("");
-  }
-
   /** Reports a refused session once, and each new reason why opening a session takes too long. */
   private void checkSession() throws InterruptedException {
     SessionView session = node.session();
@@ -109,8 +90,7 @@ final class StartupMonitor {
     if (session.state() == SessionView.State.REFUSED) {
       if (reportedState != session.state()) {
         reportedState = session.state();
-        events.accept(
-            NodeEvents.waiting("It waits: " + session.detail() + "." + numericNameHint()));
+        events.accept(NodeEvents.waiting("It waits: " + session.detail() + "."));
       }
     } else if (session.state() != SessionView.State.OPENING) {
       waitStartNanos = now;

@@ -39,6 +39,8 @@ class ConfigFuzzTest {
       String text = Files.readString(EXAMPLES.resolve(name + ".conf"));
       String full =
           text.replace("\n      password = secret\n", LINE)
+              .replace("${PRIMACY_NODE}", "n1")
+              .replace("${STORE_URL}", "\"jdbc:postgresql://db/app\"")
               .replace("# http {", "http {")
               .replace("# watchdog { stall-limit = 5s }", "watchdog " + WATCHDOG);
       samples.add(full.replaceAll("(?m)^ *#.*\n", "").getBytes(StandardCharsets.UTF_8));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.ConfigurationException;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IncludedFilesTest {
@@ -49,47 +52,6 @@ class IncludedFilesTest {
   }
 
   @Test
-  void aNameThatTheFirstReleaseDidNotIncludeIsRefusedUnlessThePathHasADirectory()
-      throws IOException {
-    Files.writeString(site, "primacy.election.namespace = prod");
-    Files.writeString(plain, NODE + "include \"" + site + "\"");
-
-    assertEquals(
-        List.of(
-            plain
-                + ": An included file changes primacy.election.namespace from 'default' to 'prod'. The"
-                + " first release ignored included files if --config named no directory, so a node"
-                + " that still runs with 'default' could lead at the same time. To use the included"
-                + " file, stop all nodes, and start them with --config ./"
-                + plain
-                + ". To keep 'default', write it below the include."),
-        problems(plain));
-    assertEquals("prod", NodeConfig.read(Path.of(".").resolve(plain)).elections().namespace());
-
-    Files.writeString(
-        plain, NODE + "include \"" + site + "\"\nprimacy.election.namespace = default");
-    assertEquals("default", NodeConfig.read(plain).elections().namespace());
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "election.node = n2",
-        "election.zookeeper.connect = \"127.0.0.1:2182\"",
-        "election.zookeeper.root = /other",
-        "elections = [ { name = reports } ]"
-      })
-  void everySharedNameIsRefused(String change) throws IOException {
-    Files.writeString(site, "primacy." + change);
-    Files.writeString(plain, NODE + "include \"" + site + "\"");
-
-    List<String> problems = problems(plain);
-    assertEquals(1, problems.size());
-    String key = "primacy." + change.split(" ", 2)[0];
-    assertThat(problems.get(0)).as(problems::toString).contains("An included file changes " + key);
-  }
-
-  @Test
   void anIncludedFileCanContainWhatTheNodeNeeds() throws IOException {
     Files.writeString(site, NODE);
     Files.writeString(plain, "include \"" + site + "\"\nprimacy.election.namespace = prod");
@@ -103,9 +65,7 @@ class IncludedFilesTest {
         "# Site\nort = München".getBytes(StandardCharsets.ISO_8859_1));
     assertEquals(
         List.of(
-            "node.conf:5: the included file 'site.conf' is not text in UTF-8 (line 2). Save"
-                + " it as UTF-8. If it contains the name of a node, namespace, election or store,"
-                + " stop all nodes first."),
+            "node.conf:5: the included file 'site' is not text in UTF-8 (line 2). Save it as UTF-8."),
         problems(main("include \"site\"")));
   }
 
@@ -121,15 +81,56 @@ class IncludedFilesTest {
         problems(main("include \"conf.d/site.conf\"")));
   }
 
-  @Test
-  void aMissingFileIsAnErrorOnlyIfItIsRequired() throws IOException {
-    String missing =
-        "node.conf:5: the included file 'local.conf' does not exist. Create it, or correct the"
-            + " line.";
-    NodeConfigReader reader = new NodeConfigReader(main("include \"local.conf\""));
-    assertEquals("n1", reader.read(false).elections().node());
-    assertEquals(List.of(missing), reader.warnings());
-    assertEquals(List.of(missing), problems(main("include required(\"local.conf\")")));
+  @ParameterizedTest
+  @ValueSource(strings = {"\"%s\"", "required(\"%s\")", "file(\"%s\")", "classpath(\"%s\")"})
+  void aMissingFileIsRefused(String form) throws IOException {
+    assertEquals(
+        List.of(
+            "node.conf:5: the included file 'local.conf' does not exist. Create it, or correct the line."),
+        problems(main("include " + form.formatted("local.conf"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'\"%2$s\"', site.conf",
+    "'\"%2$s\"', site.json",
+    "'\"%2$s\"', site.properties",
+    "'file(\"%s/%s\")', site.conf",
+    "'url(\"file:%s/%s\")', site.conf",
+    "'\"file://%s/%s\"', site.json",
+    "'classpath(\"%2$s\")', site.conf"
+  })
+  void everyKindOfIncludeIsReadAndHasTheLimits(String form, String name) throws IOException {
+    Path file = main("include " + form.formatted(directory, name));
+    Path included = directory.resolve(name);
+    boolean isFlat = name.endsWith(".properties");
+    String good =
+        isFlat
+            ? "Primacy.election.namespace = pay \r\n"
+            : "{\"primacy\": {\"election\": {\"namespace\": \"pay\"}}}\r\n";
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
+      Thread.currentThread().setContextClassLoader(loader);
+
+      Files.writeString(included, "\uFEFF" + good);
+      assertEquals("pay", NodeConfig.read(file).elections().namespace());
+      Files.writeString(included, "\n" + good.replace("pay", "p y"));
+      assertThat(problems(file)).singleElement().asString().contains(name + ":2: ");
+      Files.writeString(included, good + " ".repeat(1 << 20));
+      assertThat(problems(file)).singleElement().asString().contains("larger than 1 MB");
+      for (int depth : List.of(40, 40_000)) {
+        Files.writeString(
+            included,
+            isFlat
+                ? "a.".repeat(depth) + "a = 1"
+                : "{\"a\":".repeat(depth) + 1 + "}".repeat(depth));
+        assertThat(problems(file)).singleElement().asString().contains("more than 32 levels");
+      }
+      Files.delete(included);
+      assertThat(problems(file)).singleElement().asString().contains("node.conf:5: ", name);
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.ServiceConfig;
-import io.primacy.election.service.internal.config.MisplacedKeys;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -109,7 +108,7 @@ class SameVerdictsTest {
     String text = FILE.formatted(setting);
     Map<String, Object> nested = ConfigFactory.parseString(text).root().unwrapped();
     Map<String, String> flat = new TreeMap<>();
-    MisplacedKeys.flatten(nested).forEach((key, value) -> flat.put(key, value.toString()));
+    flatten("primacy", nested.get("primacy"), flat);
     Path hocon = Files.writeString(directory.resolve("node.conf"), text);
     Path properties =
         Files.write(
@@ -137,5 +136,17 @@ class SameVerdictsTest {
                 .collect(Collectors.toMap(CandidacyConfig::election, CandidacyConfig::candidacy)))
         .isEqualTo(ServiceConfig.parse(nested).candidacies())
         .isEqualTo(ServiceConfig.parse(flat).candidacies());
+  }
+
+  private static void flatten(String key, Object value, Map<String, String> flat) {
+    switch (value) {
+      case Map<?, ?> map -> map.forEach((name, inner) -> flatten(key + "." + name, inner, flat));
+      case List<?> list -> {
+        for (int i = 0; i < list.size(); i++) {
+          flatten(key + "[" + i + "]", list.get(i), flat);
+        }
+      }
+      default -> flat.put(key, value.toString());
+    }
   }
 }

@@ -72,7 +72,7 @@ class WatchdogConfigTest {
         problems("watchdog = on"));
     assertEquals(
         List.of(
-            "node.conf:4: primacy.watchdog.device = '/dev/\0': Nul character not allowed: /dev/\0."),
+            "node.conf:4: primacy.watchdog.device: remove the invisible character U+0000. For a backslash, write two."),
         problems("watchdog.device = \"/dev/\\u0000\""));
   }
 

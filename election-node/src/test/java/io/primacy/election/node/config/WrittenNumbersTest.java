@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.Names;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
@@ -16,7 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values of digits without quotes. HOCON reads them as numbers, which have no leading zeros. */
 class WrittenNumbersTest {
@@ -25,16 +25,16 @@ class WrittenNumbersTest {
       """
       primacy {
         election {
-          node = 007
-          namespace = 2024.10
+          node = "007"
+          namespace = "2024.10"
           provider = postgres
           postgres.url = "jdbc:postgresql://127.0.0.1:5432/app"
           postgres.user = 0815
           postgres.password = 00123456
         }
-        elections = [ { name = 1.10, attributes { version = 1.10, mode = 0640 } } ]
+        elections = [ { name = "1.10", attributes { version = 1.10, mode = 0640 } } ]
         exec.command = [/bin/job, --mode, 0640, --api, 1.10, "", "a,b", " x "]
-        health.checks.app { type = script, command = [check, 007, "a, b", ""], elections = [1.10] }
+        health.checks.app { type = script, command = [check, 007, "a, b", ""], elections = ["1.10"] }
       }
       """;
 
@@ -45,12 +45,12 @@ class WrittenNumbersTest {
     String old =
         """
         primacy.election.move-from {
-          namespace = 2024.10
+          namespace = "2024.10"
           provider = postgres
           postgres { url = "jdbc:postgresql://127.0.0.1:5432/old", password = 00123456 }
         }
         """;
-    var config = reader(FILE + old).read(false).elections();
+    var config = reader(FILE + old).read().elections();
 
     var before = config.moveFrom().orElseThrow();
     assertEquals(config.namespace(), before.namespace());
@@ -64,7 +64,7 @@ class WrittenNumbersTest {
 
   @Test
   void textKeepsEveryCharacter() throws IOException {
-    NodeConfig config = reader(FILE).read(false);
+    NodeConfig config = reader(FILE).read();
 
     assertEquals(Optional.of("0815"), store(config, "user"));
     assertEquals(Optional.of("00123456"), store(config, "password"));
@@ -81,81 +81,80 @@ class WrittenNumbersTest {
   }
 
   @Test
-  void namesKeepTheMeaningThatTheyHadInTheFirstRelease() throws IOException {
-    NodeConfigReader reader = reader(FILE);
-    NodeConfig config = reader.read(false);
+  void eachNameThatHoconWouldChangeIsRefused() {
+    String old =
+        "primacy.election.move-from { provider = raft, raft { connect = \"a:1\", cluster = 01 } }";
 
-    assertEquals("7", config.elections().node());
-    assertEquals("2024.1", config.elections().namespace());
-    assertEquals(
-        List.of("1.1"), config.candidacies().stream().map(CandidacyConfig::election).toList());
     assertEquals(
         List.of(
-            warning(3, "primacy.election.node", "007", "7"),
-            warning(4, "primacy.election.namespace", "2024.10", "2024.1"),
-            warning(10, "primacy.elections[0].name", "1.10", "1.1"),
-            warning(12, "primacy.health.checks.app.elections", "1.10", "1.1")),
-        reader.warnings());
-    assertEquals(Optional.of("007"), config.snapshot().nodeAsWritten());
+            refusal(3, "primacy.election.node", "007", "7"),
+            refusal(4, "primacy.election.namespace", "2024.10", "2024.1"),
+            refusal(10, "primacy.elections[0].name", "1.10", "1.1"),
+            refusal(12, "primacy.health.checks.app.elections[0]", "1.10", "1.1"),
+            refusal(14, "primacy.election.move-from.raft.cluster", "01", "1")),
+        problems(FILE.replaceAll("\"([\\d.]+)\"", "$1") + old));
+  }
+
+  /* Running nodes use the second name, so reading the first instead would elect another leader. */
+  @ParameterizedTest
+  @CsvSource({
+    "007, 7",
+    "00, 0",
+    "-0, 0",
+    "0.0, 0",
+    "1., 1",
+    "1.0, 1",
+    "01.10, 1.1",
+    "0.0001, 1.0E-4",
+    "0.10000000000000000001, 0.1",
+    "1e3, 1000",
+    "1e+3, 1000",
+    "1e400, Infinity",
+    "12345678.90, 1.23456789E7"
+  })
+  void everyNotationOfANumberIsRefused(String written, String number) {
+    assertEquals(
+        List.of(refusal(4, "primacy.election.namespace", written, number)),
+        problems(FILE.replace("\"2024.10\"", written)));
   }
 
   @ParameterizedTest
-  @MethodSource("io.primacy.election.node.config.FirstReleaseNamesTest#names")
-  void eachNameThatIsReadAsAnotherOneIsReported(String written, String read) throws IOException {
-    String text = FILE.replace("007", "n").replace("1.10", "n").replace("2024.10", written);
-    if (!read.equals("refused")) {
-      NodeConfigReader reader = reader(text);
-      assertEquals(read, reader.read(false).elections().namespace());
-      assertEquals(
-          written.equals(read)
-              ? List.of()
-              : List.of(warning(4, "primacy.election.namespace", written, read)),
-          reader.warnings());
-    }
-    NodeConfigReader quoted = reader(text.replace("= " + written, "= \"" + written + "\""));
-    if (Names.isValid(written)) {
-      assertEquals(written, quoted.read(false).elections().namespace());
-      assertEquals(List.of(), quoted.warnings());
-    } else {
-      assertThrows(ConfigurationException.class, () -> quoted.read(false));
-    }
-  }
-
-  @Test
-  void quotedNumbersAreReadVerbatimWithoutAWarning() throws IOException {
-    NodeConfigReader reader =
-        reader(FILE.replaceAll("= (007|2024.10|1.10)", "= \"$1\"").replace("[1.10]", "[\"1.10\"]"));
-    NodeConfig config = reader.read(false);
-
-    assertEquals("007", config.elections().node());
-    assertEquals("2024.10", config.elections().namespace());
-    assertEquals(List.of(), reader.warnings());
-  }
-
-  @Test
-  void electionsWhoseNamesAreTheSameNumberAreToldApart() throws IOException {
-    String two = FILE.replace("{ name = 1.10,", "{ name = 1.1 }, { name = 1.10,");
-    ConfigurationException refused =
-        assertThrows(ConfigurationException.class, () -> reader(two).read(false));
-    assertEquals(
-        List.of(
-            "node.conf:10: primacy.elections[1].name = '1.1' is listed twice. Without quotes, 1.1"
-                + " and 1.10 are the same number: write \"1.1\" and \"1.10\"."),
-        refused.problems());
+  @ValueSource(
+      strings = {
+        "7",
+        "0",
+        "1.1",
+        "9007199254740993",
+        "9223372036854775808",
+        "0x1F",
+        "1_000",
+        "007a",
+        "1e",
+        "1.10.0",
+        "2024-10-01",
+        "NaN",
+        "true",
+        "no",
+        "NULL"
+      })
+  void aNameThatHoconKeepsNeedsNoQuotes(String name) throws IOException {
+    assertEquals(name, reader(FILE.replace("\"2024.10\"", name)).read().elections().namespace());
   }
 
   @Test
   void aNumberIsStillANumber() throws IOException {
-    NodeConfigReader reader =
-        reader(
-            FILE.replace("{ name = 1.10,", "{ name = a, priority = 1e2,").replace("[1.10]", "a"));
-    assertEquals(100, reader.read(false).candidacies().get(0).candidacy().priority());
+    NodeConfigReader reader = reader(FILE.replace("attributes", "priority = 1e2, attributes"));
+    assertEquals(100, reader.read().candidacies().get(0).candidacy().priority());
   }
 
-  private static String warning(int line, String key, String written, String number) {
-    return "node.conf:%d: %s = %s without quotes is the number %s, and the name is read as such."
+  private List<String> problems(String text) {
+    return assertThrows(ConfigurationException.class, () -> reader(text).read()).problems();
+  }
+
+  private static String refusal(int line, String key, String written, String number) {
+    return "node.conf:%d: %s = %s without quotes is the number %s."
             .formatted(line, key, written, number)
-        + " To keep it, write \"%s\". To change it to \"%s\", stop all nodes first."
+        + " Write \"%s\" if running nodes use that name, and otherwise \"%s\"."
             .formatted(number, written);
   }
 

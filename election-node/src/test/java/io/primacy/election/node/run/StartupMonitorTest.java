@@ -28,13 +28,12 @@ class StartupMonitorTest {
 
   @TempDir Path directory;
 
-  /** Without quotes, both nodes have the same name, so only one of them takes part. */
   @Test
-  void nodesWhoseNamesAreTheSameNumberReportTheCause() throws Exception {
-    NodeConfig config = read("1.10");
+  void aNodeWhoseNameIsInUseReportsTheCause() throws Exception {
+    NodeConfig config = read("n1");
     BlockingQueue<NodeEvent> events = new LinkedBlockingQueue<>();
     try (SimulatedStore store = SimulatedStore.in(Environment.system());
-        Elections first = elections(read("1.1"), store);
+        Elections first = elections(read("n1"), store);
         Elections second = elections(config, store)) {
       first.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
       var _ = first.election("ledger").awaitLeadership(Duration.ofMinutes(1));
@@ -46,10 +45,7 @@ class StartupMonitorTest {
         NodeEvent event = assertInstanceOf(NodeEvent.class, events.poll(1, TimeUnit.MINUTES));
         assertThat(event.kind()).isEqualTo("waiting");
         assertThat(event.toString())
-            .contains(
-                "The configuration contains primacy.election.node = 1.10 without quotes, which is"
-                    + " the number 1.1, and may therefore clash with another node's name. Write"
-                    + " \"1.10\".");
+            .contains("another process runs as this node", "primacy.election.node");
       } finally {
         monitor.interrupt();
         monitor.join();

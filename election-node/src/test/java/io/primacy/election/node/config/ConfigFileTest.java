@@ -3,9 +3,7 @@ package io.primacy.election.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.IOException;
@@ -13,16 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
-class ConfigFormatTest {
+class ConfigFileTest {
 
   private static final String HOCON =
       """
@@ -37,13 +35,6 @@ class ConfigFormatTest {
       primacy.elections[0].name = ledger
       """;
 
-  private static final String BOTH_FORMATS =
-      """
-      primacy.election.node = big
-      primacy.election.namespace = 2024.10
-      primacy.election.provider = zookeeper
-      primacy.election.zookeeper.connect = 127.0.0.1
-      """;
   private static final String VOTERS =
       """
       primacy.election.node = a
@@ -51,21 +42,7 @@ class ConfigFormatTest {
       primacy.election.raft.members = a=127.0.0.1:1,b=127.0.0.1:3
       """;
 
-  private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
   @TempDir Path directory;
-
-  @BeforeEach
-  void captureLog() {
-    log.start();
-    root.addAppender(log);
-  }
-
-  @AfterEach
-  void releaseLog() {
-    root.detachAppender(log);
-  }
 
   @Test
   void onlyTheSubstitutionsThatOurKeysNeedAreResolved() throws IOException {
@@ -106,6 +83,9 @@ class ConfigFormatTest {
         "election.namespace",
         "election.zookeeper.root",
         "prmacy.election.namespace",
+        "Election.Namespace",
+        "app.primacy.election.namespace",
+        "PRIMACY_ELECTION_NAMESPACE",
         "primacy.namespace"
       })
   void aMisplacedKeyIsReportedWithItsLine(String key) {
@@ -121,19 +101,9 @@ class ConfigFormatTest {
 
     assertThat(CommandConfig.read(file).node()).contains("big");
     assertThatThrownBy(() -> NodeConfig.read(file))
-        .hasMessageContaining("election is not a setting");
+        .hasMessageContaining("election.day is not a setting");
     assertThatThrownBy(() -> NodeConfig.WitnessConfig.read(file))
-        .hasMessageContaining("election is not a setting");
-  }
-
-  @Test
-  void aNodesHoconIsReadWhateverItIsCalled() throws IOException {
-    String text =
-        "primacy.election.provider = \"zookeeper\"\nprimacy.election.zookeeper.connect = \"127.0.0.1:1\"";
-
-    assertThat(read("node.properties", text).store().provider().name()).isEqualTo("zookeeper");
-    assertThatThrownBy(() -> read("node.properties", HOCON + "primacy.http.port = 0"))
-        .hasMessageStartingWith("node.properties:3: primacy.http.port");
+        .hasMessageContaining("election.day is not a setting");
   }
 
   @Test
@@ -142,7 +112,7 @@ class ConfigFormatTest {
             read("a.properties", "\uFEFFprimacy.election.namespace = pay\n" + PROPERTIES)
                 .store()
                 .namespace())
-        .isEqualTo("default");
+        .isEqualTo("pay");
     assertThat(read("a.properties", "\uFEFF" + PROPERTIES).node()).contains("big");
     assertThat(
             read("a.properties", PROPERTIES + "spring.application.name = pay").store().namespace())
@@ -180,19 +150,16 @@ class ConfigFormatTest {
         "primacy.candidate=true",
         "primacy.lockRegistry=true",
         "primacy.test.isolated=false",
+        "test.primacy.election.timing.lease=1s",
+        "election.node=other",
+        "database.servers.a.url=a",
+        "health.checks.a.type=ping",
+        "elections[0].name=mayor",
+        "PRIMACY_OPTS=a",
         "%dev.primacy.election.namespace=dev"
       })
   void validPropertiesAreAccepted(String line) throws IOException {
     assertThat(read("a.properties", PROPERTIES + line).store().namespace()).isEqualTo("default");
-  }
-
-  @Test
-  void aProfileOnlyGetsAWarningUnlessItHoldsEverything() throws IOException {
-    read("a.conf", HOCON + "test { primacy.election.namespace = a }");
-
-    assertThat(warnings()).singleElement().asString().contains("a.conf:3: test.primacy");
-    assertThatThrownBy(() -> read("a.conf", "app {" + HOCON + "}"))
-        .hasMessageContaining("a.conf:1: app.primacy.election.node");
   }
 
   @Test
@@ -204,48 +171,11 @@ class ConfigFormatTest {
   }
 
   @Test
-  void aFileThatIsValidInBothFormatsGetsAdviceForBoth() throws IOException {
-    String text =
-        """
-        primacy.election.namespace=2024.10
-        primacy.election.provider=zookeeper
-        primacy.election.zookeeper.connect=127.0.0.1
-        """;
-
-    assertThat(read("a.properties", text).store().namespace()).isEqualTo("2024.1");
-    assertThat(read("a.properties", text + "! properties").store().namespace())
-        .isEqualTo("2024.10");
-    assertThat(warnings()).singleElement().asString().contains("'! properties'");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"\"/hidden\"", "${DATA}/hidden", "hidden # comment"})
-  void syntaxInADirectoryGetsAWarningWithoutTheValue(String value) throws IOException {
-    read("a.properties", VOTERS + "primacy.election.raft.log-dir=" + value);
-
-    assertThat(warnings())
-        .singleElement()
-        .asString()
-        .contains("raft.log-dir", "literally")
-        .doesNotContain("hidden");
-  }
-
-  @Test
   void aByteOrderMarkDoesNotHideThatTwoVotersAreAllowed() throws IOException {
     CommandConfig config =
         read("a.properties", "\uFEFFprimacy.election.raft.allow-two-voters=true\n" + VOTERS);
 
     assertThat(config.store().settings().get(VoterSettings.ALLOW_TWO_VOTERS)).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"primacy.elections[0].name = ledger, 2024.10", "primacy.elections = ledger, 2024.1"})
-  void aNodeAndItsCommandsReadTheSameNames(String line, String namespace) throws IOException {
-    Path file = properties(BOTH_FORMATS + line);
-
-    assertThat(NodeConfig.read(file).elections().namespace()).isEqualTo(namespace);
-    assertThat(CommandConfig.read(file).store().namespace()).isEqualTo(namespace);
-    assertThat(warnings()).noneMatch(warning -> warning.contains("\""));
   }
 
   @Test
@@ -260,25 +190,6 @@ class ConfigFormatTest {
 
     assertThat(ConfigChange.between(before, before.reload()).descriptions())
         .containsExactly("ledger.priority was 0 and is 7");
-  }
-
-  @Test
-  void aReloadNoticesThatAnotherFormatChangesAName() throws IOException {
-    NodeConfig before = NodeConfig.read(properties(BOTH_FORMATS + "primacy.elections = ledger"));
-    properties(BOTH_FORMATS + "primacy.elections[0].name = ledger");
-
-    assertThatThrownBy(() -> ConfigChange.between(before, before.reload()))
-        .hasMessageContaining("namespace was 2024.1 and is 2024.10");
-  }
-
-  @Test
-  void aMissingVariableDoesNotTurnHoconIntoProperties() throws IOException {
-    Path file =
-        properties(
-            BOTH_FORMATS
-                + "primacy.elections = ledger\nprimacy.election.zookeeper.root = /${NOT_SET_ANYWHERE}");
-
-    assertThatThrownBy(() -> NodeConfig.read(file)).hasMessageContaining("has no value");
   }
 
   @ParameterizedTest
@@ -296,91 +207,100 @@ class ConfigFormatTest {
         .hasMessageNotContainingAny("quotes", "HOCON");
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "primacy.election.zookeeper.root = /hidden   # from the administrator",
-        "primacy.election.zookeeper.auth = a:hidden ! old",
-        "primacy.elections[0].attributes.site = hidden // north",
-        "primacy.exec.command[0] = hidden # the server"
-      })
-  void aNodeAndItsCommandsWarnAboutACommentInAValue(String line) throws IOException {
-    NodeConfig.read(properties(PROPERTIES + line));
-    read("a.properties", PROPERTIES + line);
+  @Test
+  void theExtensionDecidesTheFormat() throws IOException {
+    String text =
+        """
+        primacy.election.namespace=2024.10
+        primacy.election.provider=zookeeper
+        primacy.election.zookeeper.connect=127.0.0.1
+        """;
 
-    assertThat(warnings())
-        .hasSize(2)
-        .allSatisfy(warning ->
-            assertThat(warning)
-                .contains("a.properties:5", line.split(" ", 2)[0], "comment")
-                .doesNotContain("hidden"));
+    assertThat(read("a.PROPERTIES", text).store().namespace()).isEqualTo("2024.10");
+    assertThatThrownBy(() -> read("a.conf", text)).hasMessageContaining("the number 2024.1.");
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "primacy.election.zookeeper.auth = a:sec#ret!",
-        "primacy.elections[0].attributes.url = http://a/#top",
-        "primacy.elections[0].attributes.rule = a != b",
-        "primacy.exec.command[0] = sh\nprimacy.exec.command[1] = while ! true; do :; done"
-      })
-  void otherUsesOfTheseCharactersGetNoWarning(String line) throws IOException {
-    NodeConfig.read(properties(PROPERTIES + line));
-
-    assertThat(warnings()).isEmpty();
+  @ValueSource(strings = {HOCON, "primacy {\n}", "include \"site.conf\"\n" + PROPERTIES})
+  void hoconInAPropertiesFileIsRefused(String text) {
+    assertThatThrownBy(() -> read("a.properties", text))
+        .hasMessageStartingWith("a.properties:1: this line is HOCON");
   }
 
   @Test
-  void aNodeWarnsAboutSpacesAfterAnArgument() throws IOException {
-    NodeConfig.read(
-        properties(PROPERTIES + "primacy.exec.command[0] = sleep\nprimacy.exec.command[1] = 5 "));
-
-    assertThat(warnings())
-        .singleElement()
-        .asString()
-        .contains("a.properties:6", "primacy.exec.command[1]", "spaces at the end");
+  void aSectionInsideAnotherKeyIsRefused() {
+    assertThatThrownBy(() -> read("a.conf", "app {" + HOCON + "}"))
+        .hasMessageContaining("a.conf:1: app.primacy.election.node");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       textBlock =
           """
-          a.conf       | ! properties                  | HOCON
-          a.properties | primacy.elections = ledger    | BOTH
-          a.properties | primacy { unknown = 1 }       | HOCON
-          a.properties | ! properties                  | PROPERTIES
-          a.properties | primacy.elections[0].name = a | PROPERTIES
-          a.properties | server.port = 8080            | PROPERTIES
-          a.properties | primacy.elections = ${UNSET}  | MIXED
+          election.raft.log-dir | "/hidden"                | quotes
+          election.raft.log-dir | ${DATA}/hidden           | was not replaced
+          election.raft.log-dir | $HOME/hidden             | no shell
+          election.raft.log-dir | hidden # comment         | comment
+          election.raft.log-dir | hidden\u00A0            | U+00A0
+          election.raft.cluster | hidden ! old             | comment
+          election.raft.log-dir | hidden,                  | comma
+          election.namespace    | hidden // old            | comment
+          election.raft.tls-keystore-password | ${hidden}  | was not replaced
           """)
-  void theNameAndOneLineDecideTheFormat(String name, String line, ConfigFormat.Format expected)
+  void whatPropertiesTakeLiterallyIsRefusedWithoutTheValue(String key, String value, String cure)
       throws IOException {
-    Path file = Files.writeString(directory.resolve(name), BOTH_FORMATS + line);
+    Path file = properties(VOTERS + "primacy." + key + " = " + value + "\nprimacy.elections = a");
 
-    assertThat(new ConfigFormat(file).detect()).isEqualTo(expected);
+    for (ThrowingCallable reading :
+        List.<ThrowingCallable>of(() -> NodeConfig.read(file), () -> CommandConfig.read(file))) {
+      assertThatThrownBy(reading)
+          .hasMessageContainingAll("a.properties:4: primacy." + key + ": ", cure)
+          .hasMessageNotContaining("hidden");
+    }
   }
 
   @Test
-  void aNodeWarnsThatPropertiesHaveNoVariables() throws IOException {
-    NodeConfig.read(properties(PROPERTIES + "primacy.election.zookeeper.auth = a:${hidden}"));
+  void aCommandRefusesAnInvisibleCharacterInSpringsName() {
+    assertThatThrownBy(() -> read("a.properties", PROPERTIES + "spring.application.name = a\u00A0"))
+        .hasMessageContainingAll("a.properties:5: spring.application.name", "U+00A0");
+  }
 
-    assertThat(warnings())
-        .singleElement()
-        .asString()
-        .contains("a.properties:5", "literally")
-        .doesNotContain("hidden");
+  @Test
+  void onlyChosenNamesKeepTheirCaseAndOnlyPasswordsAndArgumentsTheirSpaces() throws Exception {
+    String text =
+        PROPERTIES
+            + """
+            PRIMACY.ELECTION.ZOOKEEPER.CLIENT.zookeeper.ssl.keyStore.type = JKS
+            PRIMACY.ELECTIONS[0].ATTRIBUTES.Rack = R7
+            Primacy.Exec.Command[0] = while ! true; do :; done # ${A}
+            Primacy.Health.Checks.Main.Type = jdbc
+            Primacy.Health.Checks.Main.Url = jdbc:postgresql://a/b
+            Primacy.Health.Checks.Main.User = App
+            Primacy.Health.Checks.Main.Password = Se # cret
+            Primacy.Health.Checks.Main.Properties.ApplicationName = Check
+            Primacy.Health.Checks.Main.Properties.sslPassword = Key
+            """;
+
+    NodeConfig config = NodeConfig.read(properties(text.replace("\n", " \r\n")));
+
+    assertThat(config.elections().toString()).contains("client.zookeeper.ssl.keyStore.type");
+    assertThat(config.candidacies().get(0).candidacy().attributes())
+        .isEqualTo(Map.of("Rack", "R7"));
+    assertThat(config.exec().command()).containsExactly("while ! true; do :; done # ${A} ");
+    assertThat(config.checks().get(0).name()).isEqualTo("Main");
+    assertThat(JdbcAccess.of(config.checks().get(0).settings()))
+        .isEqualTo(
+            new JdbcAccess(
+                "jdbc:postgresql://a/b",
+                Optional.of("App"),
+                Optional.of("Se # cret "),
+                Map.of("ApplicationName", "Check", "sslPassword", "Key ")));
   }
 
   private Path properties(String text) throws IOException {
     return Files.writeString(directory.resolve("a.properties"), text);
-  }
-
-  private List<String> warnings() {
-    return List.copyOf(log.list).stream()
-        .filter(event -> event.getLoggerName().equals("primacy.config"))
-        .map(ILoggingEvent::getFormattedMessage)
-        .toList();
   }
 
   private CommandConfig read(String name, String text) throws IOException {
