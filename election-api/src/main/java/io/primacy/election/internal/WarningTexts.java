@@ -1,12 +1,25 @@
 package io.primacy.election.internal;
 
 /**
- * The phrases by which {@code primacy doctor} recognizes particular warnings of a store. Warnings
- * are plain strings, so the store and the command share these constants.
+ * Marks the warnings of a store that make {@code primacy doctor} fail. The SPI passes warnings as
+ * strings, so the mark is their first word. Other vendors write that word themselves, so it must
+ * not change.
  */
 public final class WarningTexts {
 
-  public static final String SEVERAL_WRITABLE = "More than one server in the URL accepts writes";
+  private static final String UNSAFE = "Unsafe: ";
 
   private WarningTexts() {}
+
+  /**
+   * Marks a warning about a setup that allows two leaders or a lost write, or that gives strangers
+   * access although no setting accepts that.
+   */
+  public static String unsafe(String warning) {
+    return UNSAFE + warning;
+  }
+
+  public static boolean isUnsafe(String warning) {
+    return warning.startsWith(UNSAFE);
+  }
 }

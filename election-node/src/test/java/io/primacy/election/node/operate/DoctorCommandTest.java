@@ -195,15 +195,18 @@ class DoctorCommandTest {
   }
 
   @Test
-  void twoWritableServersGetNoAllClearButKeepTheExitCode() {
-    Finding two =
-        Finding.storeWarning("store settings", WarningTexts.SEVERAL_WRITABLE + ". Stop one.");
-    Finding other = Finding.storeWarning("store settings", "Everyone can write.");
+  void anUnsafeStoreIsBadAndNoWarningGetsAnAllClear() {
+    Finding ours = Finding.storeWarning("store settings", WarningTexts.unsafe("Two primaries."));
+    Finding vendors = Finding.storeWarning("store settings", "Unsafe: Everyone can write.");
+    Finding other = Finding.storeWarning("store settings", "A certificate expires soon.");
 
-    assertThat(two.verdict()).isEqualTo(Verdict.NOTE);
-    assertThat(DoctorCommand.summary(List.of(other, two)))
-        .isEqualTo("More than one server in the URL accepts writes, see the notes above.");
-    assertThat(DoctorCommand.summary(List.of(other))).isEqualTo("Nothing is wrong.");
+    assertThat(List.of(ours, vendors, other))
+        .extracting(Finding::verdict)
+        .containsExactly(Verdict.BAD, Verdict.BAD, Verdict.NOTE);
+    assertThat(DoctorCommand.summary(List.of(other, ours)))
+        .isEqualTo("Something is wrong, see above.");
+    assertThat(DoctorCommand.summary(List.of(other)))
+        .isEqualTo("The store has a warning, see the notes above.");
   }
 
   @ParameterizedTest
