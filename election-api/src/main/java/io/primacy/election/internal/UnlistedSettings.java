@@ -29,5 +29,9 @@ public final class UnlistedSettings {
           PREFIX + "implied-tls",
           "the database URL, if a command has chosen its TLS mode for the user");
 
+  public static final Setting<String> IN_TEST =
+      Setting.text(
+          PREFIX + "in-test", "present in a Spring test, whose database need not survive a crash");
+
   private UnlistedSettings() {}
 }
