@@ -63,13 +63,14 @@ class ReaderCommandsTest {
               "auth = \"primacy:secret\", acl = creator, readers = [\"" + digest() + "\"]");
       Path reader = config("reader", store, COMMAND_TIMING, "auth = \"monitor:hidden\"");
       try (Elections first = campaign(open)) {
-        requireFound("note store settings: Any ZooKeeper client can change /primacy/", open);
+        requireFound("bad store settings: Unsafe: Any ZooKeeper client can change /primacy/", open);
         assertThat(first.election("ledger").leadership()).isPresent();
       }
       try (Elections n1 = campaign(node)) {
         Leadership led = n1.election("ledger").leadership().orElseThrow();
         // The namespace is restricted now. The root, which others may share, is not.
-        requireFound("note store settings: Any ZooKeeper client can change /primacy (", node);
+        requireFound(
+            "bad store settings: Unsafe: Any ZooKeeper client can change /primacy (", node);
 
         requireFound("good right to write", node);
         requireFound("bad right to write", reader);
