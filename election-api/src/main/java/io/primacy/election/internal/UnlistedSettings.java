@@ -24,11 +24,6 @@ public final class UnlistedSettings {
           PREFIX + "candidacies",
           "what the configured candidacies set, as UnappliedSettings.describe writes it");
 
-  public static final Setting<String> IMPLIED_TLS =
-      Setting.text(
-          PREFIX + "implied-tls",
-          "the database URL, if a command has chosen its TLS mode for the user");
-
   public static final Setting<String> IN_TEST =
       Setting.text(
           PREFIX + "in-test", "present in a Spring test, whose database need not survive a crash");

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.jdbc.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.JvmProxy;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -18,6 +20,7 @@ public final class Primary<C extends SqlConnection> {
 
   private final ServerSql<C> sql;
   private final Supplier<JdbcLogin> login;
+  private final Duration callTimeout;
   private final ServerChoice choice;
   private final ListedServers listedServers = new ListedServers();
 
@@ -27,6 +30,7 @@ public final class Primary<C extends SqlConnection> {
   public Primary(ServerSql<C> sql, Supplier<JdbcLogin> login, Duration callTimeout) {
     this.sql = sql;
     this.login = login;
+    this.callTimeout = callTimeout;
     this.choice = new ServerChoice(sql.title(), sql.remedyForRivals(), callTimeout);
   }
 
@@ -75,27 +79,37 @@ public final class Primary<C extends SqlConnection> {
   }
 
   /**
-   * Asks the other servers in the URL now, and returns the addresses of those that accept writes
-   * while this connection's server does too.
-   *
-   * @param limit how long to wait; a server that has not answered by then is left out
+   * Asks the other servers in the URL now, and warns if one accepts writes while this connection's
+   * server does too.
    */
-  public List<String> writableBeside(C connection, Duration limit) throws SQLException {
+  public Optional<String> rivalWarning(C connection) throws SQLException {
     if (loginsByAddress().size() == 1) {
-      return List.of();
+      return Optional.empty();
     }
     ServerIdentity self = identify(connection);
     if (self.mode() != Mode.WRITABLE) {
-      return List.of();
+      return Optional.empty();
     }
-    List<ServerIdentity> others =
+    // The survey gets only a quarter of the call timeout, because an unresponsive host may already
+    // have delayed the connection, and the whole call must not time out.
+    Duration limit = callTimeout.dividedBy(4);
+    List<String> rivals =
         new OtherServers(this::loginsByAddress, this::readIdentity, Primary::runOnNewThread, limit)
-            .survey(self);
-    return others.stream()
-        .filter(other -> other.mode() == Mode.WRITABLE)
-        .map(ServerIdentity::address)
-        .sorted()
-        .toList();
+            .survey(self).stream()
+                .filter(other -> other.mode() == Mode.WRITABLE)
+                .map(ServerIdentity::address)
+                .sorted()
+                .toList();
+    return rivals.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            WarningTexts.unsafe(
+                "More than one server in the URL accepts writes. This process uses "
+                    + self.address()
+                    + ", but your application can also commit on "
+                    + String.join(" and ", rivals)
+                    + ", and you can keep only one server's commits. "
+                    + sql.remedyForRivals()));
   }
 
   private static void runOnNewThread(Runnable query) {

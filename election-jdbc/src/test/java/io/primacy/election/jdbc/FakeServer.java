@@ -40,6 +40,7 @@ final class FakeServer {
   String place;
   String owner = "";
   Mode mode = Mode.WRITABLE;
+  Optional<String> missingGrant = Optional.empty();
   long lastVersion;
   boolean isDown;
   boolean isReplicated;
@@ -206,6 +207,11 @@ final class FakeServer {
     @Override
     public Optional<RaiseSql> raising() {
       return Optional.of(this);
+    }
+
+    @Override
+    public Optional<String> missingGrant() {
+      return missingGrant;
     }
 
     @Override

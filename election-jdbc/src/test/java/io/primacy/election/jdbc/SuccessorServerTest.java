@@ -11,6 +11,7 @@ import io.primacy.election.spi.StoreRecovery.Inspection;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,20 @@ final class SuccessorServerTest extends FakeProcesses {
     node(successor).open();
 
     assertThat(successor.version(LEDGER)).isGreaterThan(token);
+  }
+
+  @Test
+  void aProcessThatMayNotRaiseWaitsUntilAnotherHas() throws Exception {
+    successor.missingGrant = Optional.of("GRANT something");
+    assertRefused("GRANT something", node(successor)::open);
+    assertThat(successor.executed).isEmpty();
+
+    successor.missingGrant = Optional.empty();
+    command(successor).open().write(List.of(create(SESSION)));
+    successor.missingGrant = Optional.of("GRANT something");
+    node(successor).open();
+
+    assertThat(successor.executed).containsExactly("raise", "claim");
   }
 
   @Test

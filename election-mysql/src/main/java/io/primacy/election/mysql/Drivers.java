@@ -81,14 +81,8 @@ final class Drivers {
     return URL.matcher(url).matches();
   }
 
-  /**
-   * Connects with a driver that accepts the URL, or the same URL with the other scheme.
-   *
-   * @param warnIfTlsImplied runs after connecting with either of the two drivers, unless this class
-   *     upgraded the connection to verified TLS. It decides whether to {@linkplain
-   *     ImpliedTlsWarning warn}
-   */
-  static Connection open(JdbcLogin login, Runnable warnIfTlsImplied) throws SQLException {
+  /** Connects with a driver that accepts the URL, or the same URL with the other scheme. */
+  static Connection open(JdbcLogin login) throws SQLException {
     Matcher url = URL.matcher(login.url());
     if (!url.matches()) {
       Driver wrapper = wrappingDriver(login.url()).orElse(null);
@@ -109,8 +103,7 @@ final class Drivers {
             connect(
                 driver.get(),
                 SCHEMES.get(driverIndex) + "//" + host + url.group("database"),
-                login,
-                warnIfTlsImplied);
+                login);
         if (connection != null) {
           return connection;
         }
@@ -136,8 +129,8 @@ final class Drivers {
    * Verified TLS is tried first, because that driver refuses some ways of logging in without it.
    * The fallback is unverified TLS, or none if the server has no TLS.
    */
-  private static @Nullable Connection connect(
-      Driver driver, String url, JdbcLogin login, Runnable warnIfTlsImplied) throws SQLException {
+  private static @Nullable Connection connect(Driver driver, String url, JdbcLogin login)
+      throws SQLException {
     Matcher mode = PREFERS_TLS.matcher(url);
     String effectiveUrl = url;
     if (url.startsWith("jdbc:mariadb:") && mode.find()) {
@@ -150,15 +143,7 @@ final class Drivers {
         effectiveUrl = mode.replaceAll(MysqlErrors.lacksTls(e) ? "disable" : "trust");
       }
     }
-    Connection connection = driver.connect(effectiveUrl, login.options());
-    // This warns only if the command-line tool filled in a default sslMode. No such default
-    // verifies the server, so the mode need not be checked here.
-    warnIfTlsImplied.run();
-    return connection;
-  }
-
-  static boolean prefersTls(JdbcLogin login) {
-    return PREFERS_TLS.matcher(login.url()).find();
+    return driver.connect(effectiveUrl, login.options());
   }
 
   /**

@@ -1,17 +1,23 @@
 package io.primacy.election.mysql;
 
 import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.HistorySql;
+import io.primacy.election.jdbc.Primary;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** The SQL and the error codes of MySQL and MariaDB. */
 record MysqlDialect(
-    BackendContext context, MysqlDurability durability, Supplier<String> failoverAdvice)
+    BackendContext context,
+    MysqlDurability durability,
+    Supplier<Primary<MysqlConnection>> newPrimaryFinder)
     implements Dialect<MysqlConnection> {
 
   @Override
@@ -22,7 +28,17 @@ record MysqlDialect(
           "MySQL has not finished an earlier write. It is probably waiting for a replica:"
               + " check SHOW PROCESSLIST.");
     }
-    return new MysqlRecordSql(database, durability, failoverAdvice, context.environment().nonce());
+    return new MysqlRecordSql(database, this, context.environment().nonce());
+  }
+
+  List<String> warnings(MysqlConnection database) throws SQLException {
+    Primary<MysqlConnection> primary = newPrimaryFinder.get();
+    List<String> found = new ArrayList<>();
+    primary.rivalWarning(database).ifPresent(found::add);
+    found.addAll(
+        MysqlServerChecks.warnings(
+            database, durability, FailoverAdvice.of("mysql", context, primary)));
+    return found;
   }
 
   @Override

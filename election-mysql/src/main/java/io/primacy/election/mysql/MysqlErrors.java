@@ -145,6 +145,10 @@ final class MysqlErrors {
           + " (MySQL Connector/J). If the server's certificate does not contain the host name,"
           + " also set sslMode to verify-ca or VERIFY_CA.";
     }
+    if (lacksTls(e)) {
+      return "Turn on TLS in the server. Or add sslMode=disable to the database URL, if nobody on"
+          + " the network can impersonate the database.";
+    }
     if (message.toLowerCase(Locale.ROOT).contains("public key")) {
       return "Use TLS, or add allowPublicKeyRetrieval=true to the database URL.";
     }

@@ -6,7 +6,6 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.SharedSessions;
-import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Reads and writes records on one connection.
@@ -42,22 +40,16 @@ final class MysqlRecordSql implements RecordSql {
   private static final int MAX_ATTEMPTS = 3;
 
   private final MysqlConnection database;
-  private final MysqlDurability durability;
-  private final Supplier<String> failoverAdvice;
+  private final MysqlDialect dialect;
   // Each write statement stores a new id in the column "writer", so that its rows can be found.
   private long statementId;
 
   /**
    * @param statementId a random initial value for the ids of this connection's write statements
    */
-  MysqlRecordSql(
-      MysqlConnection database,
-      MysqlDurability durability,
-      Supplier<String> failoverAdvice,
-      long statementId) {
+  MysqlRecordSql(MysqlConnection database, MysqlDialect dialect, long statementId) {
     this.database = database;
-    this.durability = durability;
-    this.failoverAdvice = failoverAdvice;
+    this.dialect = dialect;
     this.statementId = statementId;
   }
 
@@ -310,7 +302,7 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public List<String> warnings() throws SQLException {
-    return MysqlServerChecks.warnings(database, database.login(), durability, failoverAdvice.get());
+    return dialect.warnings(database);
   }
 
   @Override

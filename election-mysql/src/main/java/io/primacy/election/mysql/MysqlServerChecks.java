@@ -1,21 +1,25 @@
 package io.primacy.election.mysql;
 
+import io.primacy.election.internal.Loopback;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Pattern;
 
 /** Finds settings with which the server can lose commits, or be impersonated. */
 final class MysqlServerChecks {
 
-  private static final Pattern LOOPBACK =
-      Pattern.compile("jdbc:\\w+://(localhost|127\\.[0-9.]+|\\[::1])[:/].*");
+  private static final Pattern SSL_MODE = Pattern.compile("(?i)[?&(,]sslMode=([\\w-]*)");
+  private static final Pattern OLD_VERIFICATION =
+      Pattern.compile("(?i)[?&(,]verifyServerCertificate=(true|yes)");
 
   private MysqlServerChecks() {}
 
@@ -52,19 +56,15 @@ final class MysqlServerChecks {
             .formatted(setting, value));
   }
 
-  /**
-   * Returns a warning if the durability checks were turned off by auto-detection rather than by an
-   * explicit setting.
-   */
-  static Optional<String> assumedStorageWarning(
-      Map<String, String> variables, MysqlDurability durability) {
-    return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
-        ? Optional.of(
-            "The database is Amazon Aurora, so Primacy trusts its storage to keep all commits."
-                + " Aurora Global Database replicates asynchronously, and a failover to another"
-                + " region could grant a token twice. Set primacy.election.mysql.durability = replication"
-                + " to turn the checks on, or managed if the cluster has one region.")
-        : Optional.empty();
+  /** Refuses to guess whether Aurora's storage keeps all commits, which depends on its regions. */
+  static void requireChoiceOnAurora(Map<String, String> variables, MysqlDurability durability) {
+    if (durability == MysqlDurability.AUTO && variables.containsKey("aurora_version")) {
+      throw BackendException.refused(
+          "The database is Amazon Aurora, which keeps all commits only in a failover within one"
+              + " region. Set primacy.election.mysql.durability = managed if the cluster has one"
+              + " region, or replication for Aurora Global Database, where two nodes could"
+              + " otherwise lead.");
+    }
   }
 
   /**
@@ -72,13 +72,11 @@ final class MysqlServerChecks {
    * server.
    */
   static List<String> warnings(
-      MysqlConnection database, JdbcLogin login, MysqlDurability durability, String failoverAdvice)
+      MysqlConnection database, MysqlDurability durability, String failoverAdvice)
       throws SQLException {
     List<String> found = new ArrayList<>();
-    Map<String, String> variables = database.variables();
-    assumedStorageWarning(variables, durability).ifPresent(found::add);
     // failoverAdvice ends with "replicate synchronously", to which the last sentence refers.
-    if (!durability.trustsStorage(variables) && hasReplicas(database)) {
+    if (!durability.trustsStorage() && hasReplicas(database)) {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, even with"
               + " semi-synchronous replication, which silently becomes asynchronous after a"
@@ -89,29 +87,46 @@ final class MysqlServerChecks {
     boolean isEncrypted =
         database.queryPairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
             .anyMatch(cipher -> !cipher.isEmpty());
-    if (!(isEncrypted && isVerified(login)) && !isLoopback(login)) {
+    JdbcLogin login = database.login();
+    DatabaseMetaData driver = database.driver();
+    boolean isVerified =
+        isEncrypted
+            && isVerified(driver.getDriverName(), String.valueOf(driver.getURL()), login.options());
+    if (!isVerified && !Loopback.isUrl(login.url())) {
       found.add(
           "The connection to MySQL does not verify the server's certificate: an attacker on"
               + " the network can impersonate the database. Add sslMode=verify-full (MariaDB"
-              + " Connector/J) or sslMode=VERIFY_IDENTITY (MySQL Connector/J) to its URL.");
+              + " Connector/J) or sslMode=VERIFY_IDENTITY (MySQL Connector/J) to its URL, and"
+              + " remove trustServerCertificate, which overrides that.");
     }
     return found;
   }
 
-  static boolean isLoopback(JdbcLogin login) {
-    return LOOPBACK.matcher(login.url()).matches();
-  }
-
-  /*
-   * Returns whether an encrypted connection has verified the server. Without an sslMode, MariaDB
-   * Connector/J 4 verifies, and its earlier versions do not encrypt at all.
+  /**
+   * Returns whether an encrypted connection has verified the server.
+   *
+   * @param driver the name that the driver reports
+   * @param reportedUrl the URL that the driver reports
+   * @param options the options that were passed along with the URL
    */
-  private static boolean isVerified(JdbcLogin login) {
-    String mode = login.options().getProperty("sslMode", "");
-    String urlAndOptions = login.url() + (mode.isEmpty() ? "" : "&sslMode=" + mode);
-    urlAndOptions = urlAndOptions.toLowerCase(Locale.ROOT);
-    return urlAndOptions.contains("sslmode=verify")
-        || (urlAndOptions.startsWith("jdbc:mariadb:") && !urlAndOptions.contains("sslmode="));
+  static boolean isVerified(String driver, String reportedUrl, Properties options) {
+    // MariaDB Connector/J reports the mode in effect, after older options such as
+    // trustServerCertificate have overridden it. It omits its default: version 4 then verifies, and
+    // earlier versions do not encrypt at all.
+    boolean isMariadb = driver.contains("MariaDB");
+    StringBuilder all = new StringBuilder(reportedUrl);
+    if (!isMariadb) {
+      options.forEach((name, value) -> all.append('&').append(name).append('=').append(value));
+    }
+    List<String> modes =
+        SSL_MODE
+            .matcher(all)
+            .results()
+            .map(mode -> mode.group(1).toLowerCase(Locale.ROOT))
+            .toList();
+    return modes.isEmpty()
+        ? isMariadb || OLD_VERIFICATION.matcher(all).find()
+        : modes.stream().allMatch(mode -> mode.startsWith("verify"));
   }
 
   /*

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /** How Primacy logs in. */
@@ -118,6 +119,34 @@ final class MysqlProviderTest {
     assertThat(message).contains("Set primacy.election.mysql.password");
     assertEquals(
         "given", login(mariadb, Map.of("password", "given")).options().getProperty("password"));
+  }
+
+  @Test
+  void aMaskedTrustStorePasswordIsNamed() throws Exception {
+    DataSource source =
+        new MariaDbDataSource("jdbc:mariadb://a/app?trustStore=ca.p12&trustStorePassword=secret");
+
+    assertThat(assertThrows(BackendException.class, () -> login(source)).getMessage())
+        .contains("its trustStorePassword", "primacy.election.mysql.url");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pool=true", "Pool=true", "pool", "pool&minPoolSize=2"})
+  void theDriverOpensNoPool(String option) throws Exception {
+    JdbcLogin login = new JdbcLogin("jdbc:mariadb://a/app?" + option, new Properties());
+
+    JdbcLogin used = Nodes.servers(/* isCommand= */ false).servers(login).getFirst();
+
+    assertThat(Configuration.parse(used.url(), used.options()).pool()).isFalse();
+  }
+
+  @Test
+  void theTimeoutsOfTheApplicationDoNotDelayRenewals() throws Exception {
+    JdbcLogin login = new JdbcLogin("jdbc:mariadb://a/app?socketTimeout=600000", new Properties());
+
+    JdbcLogin used = Nodes.servers(/* isCommand= */ false).servers(login).getFirst();
+
+    assertThat(Configuration.parse(used.url(), used.options()).socketTimeout()).isLessThan(600_000);
   }
 
   /* A silent reconnect would skip the check of the server. A promoted replica is a rival. */

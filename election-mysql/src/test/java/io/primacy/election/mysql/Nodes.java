@@ -55,9 +55,8 @@ final class Nodes {
   }
 
   static MysqlServerSql servers(boolean isCommand) {
-    ImpliedTlsWarning none = new ImpliedTlsWarning(Optional.empty());
     return new MysqlServerSql(
-        new ConnectionName("n1", "1"), MysqlDurability.AUTO, LEASE, none, isCommand);
+        new ConnectionName("n1", "1"), MysqlDurability.AUTO, LEASE, isCommand);
   }
 
   static BackendContext context(String node, boolean clientOnly, String url, String... settings) {

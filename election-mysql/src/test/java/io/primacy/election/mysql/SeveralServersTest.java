@@ -143,8 +143,28 @@ final class SeveralServersTest {
   }
 
   @Test
+  void aSecondWritableServerIsUnsafe() throws Exception {
+    create("jdbc:mariadb://$P");
+    awaitReplica();
+    try (ElectionBackend backend = Nodes.open("n1", url("jdbc:mariadb://$P,$R"))) {
+      await("the warning")
+          .ignoreExceptions()
+          .until(() ->
+              Nodes.get(backend.warnings("n1")).getFirst().startsWith("Unsafe: More than one"));
+    }
+  }
+
+  @Test
   void twoAddressesOfOneServerAreOneServer() throws Exception {
-    create("jdbc:mariadb://$P,address=(host=127.0.0.1)(port=$p)");
+    String servers = "jdbc:mariadb://$P,address=(host=127.0.0.1)(port=$p)";
+    create(servers);
+    try (ElectionBackend backend = Nodes.open("n1", url(servers))) {
+      assertThat(
+              await()
+                  .ignoreExceptions()
+                  .until(() -> Nodes.get(backend.warnings("n1")), any -> true))
+          .noneMatch(warning -> warning.startsWith("Unsafe"));
+    }
   }
 
   /* The replica stands for a primary that imports data from elsewhere. */

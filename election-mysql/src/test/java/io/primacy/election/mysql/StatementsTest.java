@@ -501,7 +501,7 @@ final class StatementsTest {
 
   private RecordSql newRecords() throws SQLException {
     BackendContext context = Nodes.context("n1", false, Nodes.url(server));
-    return new MysqlDialect(context, MysqlDurability.AUTO, () -> "").records(database);
+    return new MysqlDialect(context, MysqlDurability.AUTO, () -> null).records(database);
   }
 
   private static Write write(String path, long expectedVersion) {

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command says so if a MySQL URL without a TLS mode gets it an unverified connection. */
+/** A command verifies a MySQL server on another machine, unless the URL says otherwise. */
 @Tag("service")
 @Timeout(300)
 @NeedsMysql
@@ -35,37 +35,34 @@ class UnverifiedServerTest {
   private String backends = System.getProperty("primacy.backends");
 
   @Test
-  void statusWarnsOnce() throws Exception {
-    aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(
-        "status --wait=1m --json --url jdbc:mariadb://SERVER", 1);
+  void aServerWithoutTlsIsRefused() throws Exception {
+    server = MysqlServer.start();
+    assertRefused("status --url jdbc:mariadb://SERVER", "add sslMode=disable");
   }
 
   @Tag("soak")
   @ParameterizedTest
-  @CsvSource({
-    "doctor --wait=1m --url mysql://SERVER, 1",
-    "exec job --once --quiet --url mysql://SERVER -- true, 0",
-    "status --wait=1m --url mysql://SERVER&sslMode=PREFERRED, 0",
-    "status --wait=1m --url mysql://SERVER&useSSL=false, 0"
-  })
-  void aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(String command, int warnings)
-      throws Exception {
+  @ValueSource(strings = {"sslMode=PREFERRED", "sslMode=disable", "useSSL=false"})
+  void theUrlCanAcceptAServerWithoutTls(String option) throws Exception {
     server = MysqlServer.start();
-    assertWarnings(command, warnings);
+    assertDoctorConnects(option, /* isVerified= */ false);
   }
 
   @Test
   @Tag("soak")
-  void aSelfSignedCertificateCausesOneWarningWithEitherDriver() throws Exception {
+  void aSelfSignedCertificateIsRefusedUnlessTheUrlAcceptsIt() throws Exception {
     server =
         MysqlServer.isMysql()
             ? MysqlServer.start("--tls-version=TLSv1.2,TLSv1.3", "--auto-generate-certs=ON")
             : startMariadbWithTls();
-    assertWarnings("status --wait=1m --url mysql://SERVER", 1);
-    assertWarnings("status --wait=1m --url mysql://SERVER&useSSL=true", 1);
+    assertRefused("status --url mysql://SERVER", "certificate is not trusted");
+    assertRefused("status --url mysql://SERVER&useSSL=true", "certificate is not trusted");
+    assertDoctorConnects("sslMode=PREFERRED", /* isVerified= */ false);
+    assertDoctorConnects(
+        "sslMode=verify-full&useSsl=true&trustServerCertificate=true", /* isVerified= */ false);
 
-    installMysqlDriver();
-    assertWarnings("status --wait=1m --url mysql://SERVER", 1);
+    installMysqlDriver(); // It does not verify by default.
+    assertDoctorConnects("tcpNoDelay=true", /* isVerified= */ false);
   }
 
   @Test
@@ -78,17 +75,7 @@ class UnverifiedServerTest {
       sql.execute("CREATE USER shop IDENTIFIED BY 'Lantern77'");
       sql.execute("GRANT ALL ON app.* TO shop");
     }
-    assertWarnings("status --wait=1m --user shop --url mysql://SERVER&password=Lantern77", 0);
-  }
-
-  @Test
-  @Tag("soak")
-  void execAndTheOldStoreOfAMoveWarnOnce() throws Exception {
-    aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(
-        "exec job --once -n old --url mysql://SERVER -- true", 1);
-    assertWarnings(
-        "move --yes --wait=1m -n new --url mysql://SERVER&useSSL=false --from mysql://SERVER --from-namespace old",
-        1);
+    assertDoctorConnects("password=Lantern77 --user shop", /* isVerified= */ true);
   }
 
   /* On a busy machine, MariaDB can take over a minute to generate a key itself. */
@@ -122,24 +109,30 @@ class UnverifiedServerTest {
     backends = directory.resolve("backends").toString();
   }
 
-  private void assertWarnings(String command, int count) throws Exception {
-    // A loopback address in the URL would need no warning.
+  private void assertRefused(String command, String advice) throws Exception {
+    Answer answer = run(command + " --wait=1m");
+    assertThat(answer.code()).isNotZero();
+    assertThat(answer.err().replaceAll("\\s+", " ")).contains(advice);
+  }
+
+  private void assertDoctorConnects(String options, boolean isVerified) throws Exception {
+    Answer answer = run("doctor --wait=1m --json -n shop --url mysql://SERVER&" + options);
+    assertThat(answer.out()).as(answer.err()).contains("mysql answered in");
+    assertThat(answer.out().contains("does not verify")).as(answer.out()).isEqualTo(!isVerified);
+  }
+
+  private Answer run(String command) throws Exception {
+    // A loopback address in the URL would need no verification.
     Path hosts =
         Files.writeString(
             directory.resolve("hosts"),
             "127.0.0.1 db.test localhost " + InetAddress.getLocalHost().getHostName());
     String address = "db.test:" + server.port() + "/app?user=primacy";
-    Answer answer =
-        Commands.answerOf(
-            Commands.process("-Djdk.net.hosts.file=" + hosts)
-                .options("-Dprimacy.backends=" + backends)
-                .arguments(command.replace("SERVER", address).split(" "))
-                .toProcessBuilder()
-                .start());
-
-    assertThat(answer.code()).as(answer.err()).isNotIn(69, 70, 78);
-    assertThat(answer.err().lines().filter(line -> line.contains("Add sslMode=verify-full")))
-        .as(answer.err())
-        .hasSize(count);
+    return Commands.answerOf(
+        Commands.process("-Djdk.net.hosts.file=" + hosts)
+            .options("-Dprimacy.backends=" + backends)
+            .arguments(command.replace("SERVER", address).split(" "))
+            .toProcessBuilder()
+            .start());
   }
 }

@@ -99,7 +99,7 @@ final class ChangeFeed {
     LockSupport.unpark(thread);
   }
 
-  /** Queues a run of {@link PostgresProblems#durabilityWarnings} on this feed's connection. */
+  /** Queues a run of {@link PostgresWarnings#find} on this feed's connection. */
   CompletableFuture<List<String>> checkDurability() {
     CompletableFuture<List<String>> check = new CompletableFuture<>();
     if (!durabilityChecks.offer(check)) {
@@ -181,7 +181,7 @@ final class ChangeFeed {
       requests.abortIfLost(connection);
       CompletableFuture<List<String>> check = durabilityChecks.poll();
       if (check != null) {
-        check.complete(PostgresProblems.durabilityWarnings(connection, source));
+        check.complete(PostgresWarnings.find(connection, source));
       }
     }
   }

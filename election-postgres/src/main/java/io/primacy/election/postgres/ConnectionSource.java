@@ -3,12 +3,10 @@ package io.primacy.election.postgres;
 import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.Primary;
 import io.primacy.election.spi.BackendContext;
-import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -18,7 +16,7 @@ final class ConnectionSource {
   private final BackendContext context;
   private final Supplier<JdbcLogin> login;
   private final String schema;
-  private final boolean trustsStorage;
+  private final StorageRules storage;
   private final ConnectionName name;
   private volatile Set<String> schemasAtLogin = Set.of();
 
@@ -29,17 +27,16 @@ final class ConnectionSource {
    * @param schema the schema that contains Primacy's tables
    */
   ConnectionSource(
-      BackendContext context, Supplier<JdbcLogin> login, String schema, boolean trustsStorage) {
+      BackendContext context, Supplier<JdbcLogin> login, String schema, StorageRules storage) {
     this.context = context;
     this.login = login;
     this.schema = schema;
-    this.trustsStorage = trustsStorage;
+    this.storage = storage;
     this.name = ConnectionName.of(context);
   }
 
-  /** Returns whether the underlying storage keeps every commit, so that a failover loses none. */
-  boolean trustsStorage() {
-    return trustsStorage;
+  StorageRules storage() {
+    return storage;
   }
 
   /**
@@ -51,22 +48,13 @@ final class ConnectionSource {
   Primary<PostgresConnection> primary(String purpose) {
     Duration timeout = context.callTimeout();
     return new Primary<>(
-        new PostgresServerSql(name, purpose, schema, trustsStorage, timeout), login, timeout);
-  }
-
-  Policy policy() {
-    return context.settings().get(Policy.SETTING);
+        new PostgresServerSql(name, purpose, schema, storage.trustsStorage(), timeout),
+        login,
+        timeout);
   }
 
   String failoverAdvice() {
     return FailoverAdvice.of("postgres", context, primary("requests"));
-  }
-
-  /** Returns the other servers in the URL that accept writes. */
-  List<String> otherWritableServers(PostgresConnection database) throws SQLException {
-    // The check gets only a quarter of the call timeout, because an unresponsive host may already
-    // have delayed the connection, and the whole call must not time out.
-    return primary("survey").writableBeside(database, context.callTimeout().dividedBy(4));
   }
 
   PostgresConnection open(String purpose) throws SQLException {

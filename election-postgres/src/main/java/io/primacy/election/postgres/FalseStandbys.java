@@ -1,7 +1,5 @@
 package io.primacy.election.postgres;
 
-import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -9,18 +7,18 @@ import java.util.stream.Collectors;
 /**
  * Detects clients that stream PostgreSQL's WAL but are not standbys: subscribers, change data
  * capture, archives and backups. PostgreSQL counts them as synchronous standbys if {@code
- * synchronous_standby_names} matches their name. It then confirms commits that no standby has, and
- * after a failover, a token can be granted twice.
+ * synchronous_standby_names} matches their name. It then confirms commits that no standby has.
  */
 final class FalseStandbys {
 
   /**
    * An SQL condition that is true if a row of {@code pg_stat_replication AS r} is such a client. A
    * role without pg_monitor privileges sees only a client's name and slot, so the condition uses
-   * nothing else. 'barman_receive_wal' is pg_receivewal when Barman starts it.
+   * nothing else. Barman gives pg_receivewal and pg_basebackup names of its own.
    */
   static final String IS_FALSE_STANDBY =
-      "(r.application_name IN ('pg_receivewal', 'barman_receive_wal') OR EXISTS ("
+      "(r.application_name IN ('pg_receivewal', 'barman_receive_wal', 'pg_basebackup',"
+          + " 'barman_streaming_backup') OR EXISTS ("
           + "SELECT FROM pg_replication_slots WHERE active_pid = r.pid"
           + " AND (slot_type = 'logical' OR starts_with(slot_name, 'pg_basebackup_'))))";
 
@@ -28,20 +26,13 @@ final class FalseStandbys {
    * Includes inactive slots, because their clients can connect at any time. By default, a client
    * has the same name as its slot.
    */
-  private static final String SELECT_NAMES =
+  static final String SELECT_NAMES =
       "SELECT application_name FROM pg_stat_replication r WHERE "
           + IS_FALSE_STANDBY
           + " UNION SELECT slot_name::text FROM pg_replication_slots"
-          + " WHERE slot_type = 'logical' AND NOT active ORDER BY 1";
+          + " WHERE slot_type = 'logical' AND NOT active";
 
   private FalseStandbys() {}
-
-  /** Returns the names of the clients that are connected, and of those that can connect. */
-  static List<String> names(PostgresConnection database) throws SQLException {
-    List<String> names = new ArrayList<>();
-    database.query(SELECT_NAMES, row -> names.add(row.getString(1)));
-    return names;
-  }
 
   /**
    * Returns a warning for the administrator if commits can wait for such a client instead of a
@@ -64,8 +55,8 @@ final class FalseStandbys {
                 + setting
                 + "' matches clients that are not standbys: "
                 + matchingNames
-                + ". PostgreSQL can confirm commits that only they have, so after a failover, two nodes"
-                + " can lead with the same token. Name the standbys instead, by the application_name in"
+                + ". PostgreSQL can confirm commits that only they have, and a failover loses"
+                + " those. Name the standbys instead, by the application_name in"
                 + " their primary_conninfo.");
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import io.primacy.election.internal.Loopback;
 import io.primacy.election.spi.ShortFile;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.spi.jdbc.JdbcLogin;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.PGProperty;
+import org.postgresql.jdbc.SslMode;
 
 /** Logs in with the PostgreSQL driver, or with a driver that wraps it. */
 final class Login {
@@ -123,6 +125,30 @@ final class Login {
     }
     Matcher host = HOSTS.matcher(server.url());
     return host.find() ? host.group(2).replaceFirst(".*@", "") : "";
+  }
+
+  /**
+   * How a connection reaches its server.
+   *
+   * @param address the server's host and port in the URL
+   * @param isVerified whether the driver has verified the server's certificate
+   */
+  record Route(String address, boolean isLoopback, boolean isVerified) {}
+
+  /** Returns the route of a connection that was opened with this login. */
+  static Route route(JdbcLogin login, Connection connection) throws SQLException {
+    // Another driver, such as that of Testcontainers, passes on a URL of its own making.
+    String url = unwrapDriverConnection(connection).getMetaData().getURL();
+    JdbcLogin actual = new JdbcLogin(String.valueOf(url), login.options());
+    return new Route(address(login), Loopback.isAddress(address(actual)), isVerified(actual));
+  }
+
+  static boolean isVerified(JdbcLogin login) throws SQLException {
+    Properties properties = Driver.parseURL(login.url(), login.options());
+    return properties != null
+        && SslMode.of(properties).verifyCertificate()
+        && !String.valueOf(PGProperty.SSL_FACTORY.getOrDefault(properties))
+            .endsWith("NonValidatingFactory");
   }
 
   /** Opens a connection, possibly a wrapped one. {@link #unwrapDriverConnection} unwraps it. */

@@ -20,7 +20,7 @@ record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
 
   @Override
   public HistorySql history(PostgresConnection database) {
-    return new PostgresHistorySql(database, connections.trustsStorage());
+    return new PostgresHistorySql(database, connections.storage());
   }
 
   @Override

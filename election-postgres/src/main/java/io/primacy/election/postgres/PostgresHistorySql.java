@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SQL that shows whether a PostgreSQL server still has every earlier commit. The table {@code
  * server} names the <em>owner</em> of Primacy's tables: the system identifier and the timeline on
- * which they were last used. It also says whether commits waited for a standby there.
+ * which they were last used. It also says whether a failover from there is {@linkplain Replication
+ * lossless}.
  */
 final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.ServerTable {
 
   private static final String UNDEFINED_TABLE = "42P01";
   private static final String NO_REPLICA_IDENTITY = "55000"; // Other errors share this state.
 
-  private static final String HAS_CHANGED =
-      "SELECT 1 FROM %s.server"
-          + " WHERE system = ? OR (current_setting('synchronous_standby_names') <> '') <> ?";
+  private static final String CHANGEABLE_STATE =
+      "SELECT " + ServerSettings.COLUMNS + ", s.system, s.replicated FROM %s.server s";
 
   /** The timeline is the first eight hex digits of the name of the current WAL file. */
   static final String SYSTEM_AND_TIMELINE =
@@ -33,19 +33,15 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
           + " FROM pg_control_system()";
 
   private final PostgresConnection database;
+  private final StorageRules storage;
   private final boolean trustsStorage;
   private @Nullable State lastState;
   private boolean lacksPrimaryKey; // See ServerKey.
 
-  /**
-   * Creates the SQL for one connection.
-   *
-   * @param trustsStorage whether the underlying storage keeps every commit, so that a failover
-   *     loses none
-   */
-  PostgresHistorySql(PostgresConnection database, boolean trustsStorage) {
+  PostgresHistorySql(PostgresConnection database, StorageRules storage) {
     this.database = database;
-    this.trustsStorage = trustsStorage;
+    this.storage = storage;
+    this.trustsStorage = storage.trustsStorage();
   }
 
   /**
@@ -54,16 +50,16 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
    * @param system identifies the server and its standbys, as stored in the table; 0 if the tables
    *     are new, or an administrator has cleared it to allow a switch to another server
    * @param timeline changes when a standby is promoted or a backup is restored
-   * @param wasReplicated whether commits waited for a standby
+   * @param wasLossless whether the owner's settings proved that a failover keeps every commit
    */
   private record State(
       int format,
       long system,
       long timeline,
-      boolean wasReplicated,
+      boolean wasLossless,
       long actualSystem,
       long actualTimeline,
-      boolean isReplicated,
+      Replication replication,
       long lastVersion,
       long highestVersion) {
 
@@ -109,12 +105,12 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         !isCopy && state.timeline != state.actualTimeline,
         // A promoted synchronous standby has all commits of the former owner. Versions are raised
         // anyway, in case the promoted standby was not a synchronous one.
-        !isCopy && state.wasReplicated ? List.of(actualServer, owner) : List.of(actualServer),
+        !isCopy && state.wasLossless ? List.of(actualServer, owner) : List.of(actualServer),
         isCopy
             ? "its tables were copied from another server"
-            : "it was promoted or restored, and commits did not wait for a standby before",
+            : "it was promoted or restored, and synchronous replication was not proven before",
         trustsStorage,
-        state.isReplicated,
+        state.replication.commitsWait(),
         state.lastVersion,
         state.highestVersion);
   }
@@ -124,15 +120,32 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   }
 
   /*
-   * Only three things can change during a connection: whether a recovery has begun, the standby
-   * configuration, and whether the primary key is missing.
+   * Only these things can change during a connection: whether a recovery has begun, the server's
+   * settings and standbys, whether the primary key is missing, and the column "replicated". A node
+   * of preview 14 sets that column whenever it connects, and commits wait for any standby.
    */
   @Override
   public boolean mayHaveChanged(boolean mayWrite) throws SQLException {
-    return (lacksPrimaryKey && mayWrite)
-        || database.query(
-                HAS_CHANGED, row -> {}, PostgresRecoverySql.RECOVERY_MARK, lastState().isReplicated)
-            > 0;
+    if (lacksPrimaryKey && mayWrite) {
+      return true;
+    }
+    List<Boolean> changes = new ArrayList<>();
+    database.query(
+        CHANGEABLE_STATE,
+        row -> {
+          ServerSettings now = ServerSettings.read(row);
+          boolean isOutdated = row.getBoolean("replicated") != now.replication().isLossless();
+          changes.add(
+              row.getLong("system") == PostgresRecoverySql.RECOVERY_MARK
+                  || refusal(now).isPresent()
+                  || now.replication().commitsWait() != lastState().replication.commitsWait()
+                  || (isOutdated && mayWrite && !trustsStorage));
+        });
+    return changes.contains(true);
+  }
+
+  private Optional<String> refusal(ServerSettings settings) {
+    return storage.refusal(settings, database.route().isLoopback());
   }
 
   @Override
@@ -141,16 +154,14 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     if (lacksPrimaryKey) {
       lacksPrimaryKey = !ServerKey.add(database);
     }
-    if (!trustsStorage && (!state.isSameServer() || state.wasReplicated != state.isReplicated)) {
+    boolean isLossless = state.replication.isLossless();
+    if (!trustsStorage && (!state.isSameServer() || state.wasLossless != isLossless)) {
       // This commit waits for a standby too, so once it returns, all earlier commits are
       // replicated.
       update(
           "UPDATE %s.server SET system = ?, timeline = ?, replicated = ? WHERE system <> ?"
               + " RETURNING 1",
-          state.actualSystem,
-          state.actualTimeline,
-          state.isReplicated,
-          PostgresRecoverySql.RECOVERY_MARK);
+          state.actualSystem, state.actualTimeline, isLossless, PostgresRecoverySql.RECOVERY_MARK);
     }
   }
 
@@ -170,12 +181,18 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   }
 
   private Optional<State> queryState() throws SQLException {
+    // This comes first, so that no tables are created on a server that is refused.
+    ServerSettings settings = ServerSettings.read(database);
+    Optional<String> refusal = refusal(settings);
+    if (refusal.isPresent()) {
+      throw BackendException.refused(refusal.get());
+    }
     // Not every managed service supports the functions that SYSTEM_AND_TIMELINE calls.
     String server = trustsStorage ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
     database.query(
         "SELECT s.format, s.system, s.timeline, s.replicated, a.system, a.timeline,"
-            + " current_setting('synchronous_standby_names') <> '', v.last_value,"
+            + " v.last_value,"
             + " (SELECT coalesce(max(version), 0) FROM %1$s.record)"
             + " FROM %1$s.server s, %1$s.version v, ("
             + server
@@ -189,9 +206,9 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
                     row.getBoolean(4),
                     row.getLong(5),
                     row.getLong(6),
-                    row.getBoolean(7),
-                    row.getLong(8),
-                    row.getLong(9))));
+                    settings.replication(),
+                    row.getLong(7),
+                    row.getLong(8))));
     if (states.size() > 1) {
       throw PostgresTables.wrongRowCount(database);
     }
@@ -235,7 +252,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   public PostgresRecoverySql.Owner connectedServer() {
     State state = lastState();
     return new PostgresRecoverySql.Owner(
-        state.actualSystem, state.actualTimeline, state.isReplicated);
+        state.actualSystem, state.actualTimeline, state.replication.isLossless());
   }
 
   private State lastState() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.internal.DriverLog;
 import io.primacy.election.internal.Library;
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.jdbc.LoginSettings;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendContext;
@@ -81,13 +82,17 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               PostgresProvider::parseSchema)
           .withDefault("primacy");
 
-  static final Setting<Durability> DURABILITY =
+  /* Has no default, and so shows whether the user has made a choice. */
+  private static final Setting<Durability> CHOSEN_DURABILITY =
       Setting.of(
               "durability",
               "managed if the storage below PostgreSQL keeps all commits during a failover",
               "write replication or managed",
               PostgresProvider::parseDurability)
-          .withDefault(Durability.REPLICATION);
+          .optional();
+
+  static final Setting<Durability> DURABILITY =
+      CHOSEN_DURABILITY.withDefault(Durability.REPLICATION);
 
   private final @Nullable ApplicationDatabase application;
   private final @Nullable Supplier<Optional<DataSource>> separateDataSource;
@@ -182,8 +187,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   static ConnectionSource connections(BackendContext context, Supplier<JdbcLogin> login) {
     Settings settings = context.settings();
-    return new ConnectionSource(
-        context, login, settings.get(SCHEMA), settings.get(DURABILITY) == Durability.MANAGED);
+    StorageRules storage =
+        new StorageRules(
+            settings.find(CHOSEN_DURABILITY), settings.find(UnlistedSettings.IN_TEST).isPresent());
+    return new ConnectionSource(context, login, settings.get(SCHEMA), storage);
   }
 
   private UnaryOperator<Set<String>> schemaResolver(Settings settings) {

@@ -63,7 +63,7 @@ final class PostgresRecoverySql implements RecoverySql {
           + " (SELECT max(version) FROM %1$s.record))) FROM changed)";
 
   /** A row of the {@code server} table. */
-  record Owner(long system, long timeline, boolean isReplicated) {}
+  record Owner(long system, long timeline, boolean isLossless) {}
 
   /** The {@code server} table. */
   interface ServerTable {
@@ -190,6 +190,6 @@ final class PostgresRecoverySql implements RecoverySql {
         floor + 1,
         owner.system(),
         owner.timeline(),
-        owner.isReplicated());
+        owner.isLossless());
   }
 }

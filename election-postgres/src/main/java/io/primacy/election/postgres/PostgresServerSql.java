@@ -7,6 +7,7 @@ import io.primacy.election.jdbc.WritableServer;
 import io.primacy.election.jdbc.WritableServer.Lineage;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,8 +126,14 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   @Override
   public PostgresConnection connect(JdbcLogin server) throws SQLException {
-    return new PostgresConnection(
-        Login.open(server), address(server), schema, applicationNamePrefix, name);
+    Connection connection = Login.open(server);
+    try {
+      return new PostgresConnection(
+          connection, Login.route(server, connection), schema, applicationNamePrefix, name);
+    } catch (SQLException | RuntimeException e) {
+      connection.close();
+      throw e;
+    }
   }
 
   @Override

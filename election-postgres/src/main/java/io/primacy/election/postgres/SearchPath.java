@@ -2,6 +2,7 @@ package io.primacy.election.postgres;
 
 import static java.util.stream.Collectors.joining;
 
+import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.jdbc.Dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -122,13 +123,14 @@ final class SearchPath {
     List<String> duplicates = duplicates();
     if (!duplicates.isEmpty()) {
       return Optional.of(
-          cause
-              + "Tables now exist twice, and the application sees the rows of only one: that schema"
-              + " has its own version of "
-              + duplicates.stream().limit(MAX_NAMES_IN_MESSAGE).collect(joining(", "))
-              + (duplicates.size() > MAX_NAMES_IN_MESSAGE ? " and others" : "")
-              + ". Stop the application, merge each pair, and drop the table in Primacy's schema."
-              + " Then run 'primacy doctor' as this role before you start it.");
+          WarningTexts.unsafe(
+              cause
+                  + "Tables now exist twice, and the application sees the rows of only one: that schema"
+                  + " has its own version of "
+                  + duplicates.stream().limit(MAX_NAMES_IN_MESSAGE).collect(joining(", "))
+                  + (duplicates.size() > MAX_NAMES_IN_MESSAGE ? " and others" : "")
+                  + ". Stop the application, merge each pair, and drop the table in Primacy's schema."
+                  + " Then run 'primacy doctor' as this role before you start it."));
     }
     return reorderingSql()
         .map(sql ->

@@ -46,6 +46,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** The connections that a node keeps, and those of the application that it leaves alone. */
 final class ConnectionsTest {
 
+  private static final Login.Route ROUTE = new Login.Route("localhost", true, false);
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
@@ -125,7 +127,7 @@ final class ConnectionsTest {
       var driver =
           (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), types, failingToAbort);
 
-      new PostgresConnection(driver, "localhost", "primacy", "n1", "n1").abort();
+      new PostgresConnection(driver, ROUTE, "primacy", "n1", "n1").abort();
 
       assertThat(real.isClosed()).isTrue();
     }
@@ -138,7 +140,7 @@ final class ConnectionsTest {
     try (PostgresServer server = PostgresServer.start();
         PostgresConnection database =
             new PostgresConnection(
-                server.dataSource().getConnection(), "localhost", "primacy", "n1 ", "n1 run")) {
+                server.dataSource().getConnection(), ROUTE, "primacy", "n1 ", "n1 run")) {
       database.prepareSession(Duration.ofMinutes(1));
 
       assertThat(database.text("SHOW application_name")).isEqualTo("n1 run");
@@ -191,7 +193,7 @@ final class ConnectionsTest {
   private static void createTables(ConnectionSource source, CyclicBarrier together) {
     try (PostgresConnection database = source.open("requests")) {
       together.await();
-      PostgresHistorySql history = new PostgresHistorySql(database, false);
+      PostgresHistorySql history = new PostgresHistorySql(database, StorageRules.DEFAULT);
       if (history.find().isEmpty()) {
         assertEquals(0, history.create().highestStored());
       }

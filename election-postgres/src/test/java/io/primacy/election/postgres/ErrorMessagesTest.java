@@ -196,7 +196,7 @@ final class ErrorMessagesTest {
       value = {
         "SELECT setval('%1$s.version', 1)          | the server has only reached 1.",
         "UPDATE %1$s.server SET system = 7         | its tables were copied from another server.",
-        "UPDATE %1$s.server SET timeline = 7       | it was promoted or restored, and commits did"
+        "UPDATE %1$s.server SET timeline = 7       | it was promoted or restored, and synchronous"
       })
   void aServerThatMayLackCommitsIsUsedAfterAnAdministratorHasAcceptedIt(
       String change, String expected) throws Exception {

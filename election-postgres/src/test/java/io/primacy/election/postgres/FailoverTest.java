@@ -237,6 +237,34 @@ final class FailoverTest {
     assertThat(awaitLeader()).isGreaterThan(first);
   }
 
+  /* Commits wait only for the first of the two standbys, and the second is cut off. */
+  @Test
+  void anAsynchronousStandbyBesideASynchronousOneIsRefusedToo() throws Exception {
+    PostgresServer far = started(primary.standby());
+    sql(far, "ALTER SYSTEM SET cluster_name = far");
+    far.crash();
+    far.restart();
+    standby();
+    String standbys =
+        "SELECT string_agg(sync_state, ' ' ORDER BY sync_state) FROM pg_stat_replication";
+    await("both standbys").until(() -> "async sync".equals(sql(primary, standbys)));
+    open(Nodes.url(primary), "n1");
+    long first = awaitLeader();
+    String replicated = "SELECT replicated FROM primacy.server";
+    assertEquals("f", sql(primary, replicated));
+
+    sql(primary, "UPDATE primacy.server SET replicated = true"); // As a node of preview 14 does.
+    await("the correction").until(() -> sql(primary, replicated).equals("f"));
+    awaitReplay(far);
+    sql(far, "SELECT pg_promote()");
+    await("only a synchronous standby is left").until(() -> sql(primary, replicated).equals("t"));
+
+    try (ElectionBackend newcomer = Nodes.open("n2", Nodes.url(far))) {
+      await("the refusal").until(() -> read(newcomer, "any").contains("may lack commits"));
+    }
+    assertThat(awaitLeader()).isGreaterThanOrEqualTo(first);
+  }
+
   /* The node that leads cannot reach the new server, and the next one has never read a record. */
   @Test
   void anAdministratorWhoAcceptsAServerAtOnceCausesNoSecondLeader() throws Exception {
@@ -319,7 +347,7 @@ final class FailoverTest {
 
   private PostgresServer standby() throws Exception {
     PostgresServer standby = started(primary.standby());
-    sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '*'");
+    sql(primary, "ALTER SYSTEM SET synchronous_standby_names = 'walreceiver'");
     sql(primary, "SELECT pg_reload_conf()");
     return standby;
   }

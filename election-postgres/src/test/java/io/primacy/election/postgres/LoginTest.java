@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LoginTest {
@@ -28,6 +29,20 @@ final class LoginTest {
     assertEquals(
         List.of("a:1", "b:2"),
         Login.servers(new JdbcLogin(url, new Properties())).stream().map(Login::address).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sslmode=verify-full, true",
+    "sslmode=verify-ca, true",
+    "ssl=true, true",
+    "a=b, false",
+    "ssl=true&sslmode=require, false",
+    "ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory, false"
+  })
+  void onlySomeOptionsVerifyTheServer(String options, boolean expected) throws SQLException {
+    JdbcLogin login = new JdbcLogin("jdbc:postgresql://a/app?" + options, new Properties());
+    assertEquals(expected, Login.isVerified(login));
   }
 
   @ParameterizedTest

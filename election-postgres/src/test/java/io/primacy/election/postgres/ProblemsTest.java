@@ -42,7 +42,7 @@ final class ProblemsTest {
         "2 (a, \"b\", c) | 3 | "
       })
   void aStandbyThatAllWritesDependOnIsReported(String names, int connected, String expected) {
-    String found = PostgresProblems.replicationWarning(names, connected, "").orElse("");
+    String found = PostgresWarnings.replicationWarning(names, connected, "").orElse("");
     assertEquals(expected == null, found.isEmpty(), found);
     assertTrue(expected == null || found.contains(expected), found);
     assertTrue(found.isEmpty() || found.contains("ANY 1 (a, b)"), found);
@@ -50,7 +50,7 @@ final class ProblemsTest {
 
   @Test
   void aLostStandbyNeedNotStopTheWritesUnderAFailoverManager() {
-    assertThat(PostgresProblems.replicationWarning("south", 1, "").orElseThrow())
+    assertThat(PostgresWarnings.replicationWarning("south", 1, "").orElseThrow())
         .contains("all writes stop", "unless a failover manager adjusts");
   }
 
@@ -71,23 +71,6 @@ final class ProblemsTest {
     assertThat(found).contains(expected == null ? "nothing" : "not standbys: " + expected + ". ");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "a, 170004, 17.5",
-    "a, 170005, ",
-    "'', 170004, ",
-    "*, 160008, 16.9",
-    "a, 150012, 15.13",
-    "a, 140000, 14.18",
-    "a, 140018, ",
-    "a, 180000, "
-  })
-  void aVersionThatConfirmsCommitsWithoutItsStandbyIsReported(
-      String names, int number, String correct) {
-    String found = PostgresProblems.version(names, number).orElse("nothing");
-    assertThat(found).contains(correct == null ? "nothing" : "to " + correct + " or");
-  }
-
   @Test
   @Tag("service")
   void settingsThatLoseCommitsAreReported() throws Exception {
@@ -102,8 +85,11 @@ final class ProblemsTest {
       sql(server, "SELECT pg_reload_conf()");
       await("two warnings").until(() -> Nodes.get(backend.warnings("n1")).size() == 2);
       List<String> warnings = Nodes.get(backend.warnings("n1"));
-      assertThat(warnings.get(0)).startsWith("PostgreSQL runs with fsync or full_page_writes off");
-      assertThat(warnings.get(1)).startsWith("The default of synchronous_commit is off");
+      assertThat(warnings.get(0))
+          .startsWith("Unsafe: PostgreSQL runs with fsync or full_page_writes off");
+      assertThat(warnings.get(1)).startsWith("Unsafe: The default of synchronous_commit is off");
+      await("managed storage needs no fsync")
+          .until(() -> Nodes.get(managed.warnings("n2")).equals(warnings.subList(1, 2)));
 
       sql(server, "ALTER SYSTEM RESET ALL");
       sql(server, "SELECT pg_reload_conf()");
@@ -113,6 +99,16 @@ final class ProblemsTest {
         String warning = Nodes.get(backend.warnings("n1")).get(0);
         assertThat(warning).startsWith("PostgreSQL has standbys");
         assertEquals(List.of(), Nodes.get(managed.warnings("n1")));
+
+        sql(
+            server,
+            "CREATE ROLE reader LOGIN IN ROLE pg_read_all_data; CREATE ROLE node LOGIN IN ROLE reader;"
+                + " GRANT UPDATE ON primacy.record TO node");
+        try (ElectionBackend node = Nodes.connected("n3", Nodes.url(server), "user", "node");
+            ElectionBackend reader = Nodes.connected("n4", Nodes.url(server), "user", "reader")) {
+          await("the grant").until(() -> reports(node, "GRANT UPDATE ON SEQUENCE primacy.version"));
+          assertEquals(List.of(warning), Nodes.get(reader.warnings("n4")));
+        }
       }
     }
   }
@@ -147,6 +143,7 @@ final class ProblemsTest {
         await("a warning")
             .until(() -> reports(backend, "not standbys: \"PostgreSQL JDBC Driver\"."));
         assertTrue(reports(backend, "PostgreSQL commits wait for 1 of 0 synchronous standbys"));
+        assertTrue(reports(backend, "Unsafe: synchronous_standby_names = '*' matches"));
 
         sql(server, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
         backup.join();

@@ -96,7 +96,7 @@ final class PublicationTest {
         server,
         "CREATE ROLE guest LOGIN; GRANT USAGE ON SCHEMA foreign_tables TO guest;"
             + " GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA foreign_tables TO guest;"
-            + " GRANT SELECT, USAGE ON SEQUENCE foreign_tables.version TO guest");
+            + " GRANT SELECT, USAGE, UPDATE ON SEQUENCE foreign_tables.version TO guest");
     String[] settings = {"user", "guest", "schema", "foreign_tables"};
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), settings)) {
       committed(write(backend, "ledger", 0, "1"));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class SeveralServersTest {
 
   private static final String SEVERAL = "several servers that accept writes";
-  private static final String WARNING = "More than one server in the URL accepts writes";
+  private static final String WARNING = "Unsafe: More than one server in the URL accepts writes";
 
   /* Says nothing about the choice of a server: a busy machine can cause it. */
   private static final Pattern TOO_SLOW =

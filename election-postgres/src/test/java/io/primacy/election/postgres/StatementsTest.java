@@ -59,7 +59,7 @@ final class StatementsTest {
         server,
         "DROP SCHEMA IF EXISTS primacy CASCADE; ALTER ROLE primacy SET synchronous_commit = off");
     database = Nodes.connect(server);
-    history = new PostgresHistorySql(database, /* trustsStorage= */ false);
+    history = new PostgresHistorySql(database, StorageRules.DEFAULT);
     history.create();
     history.claim();
     state();
@@ -86,7 +86,9 @@ final class StatementsTest {
 
   @Test
   void aClaimRecordsThatCommitsNoLongerWaitButLeavesAMark() throws Exception {
+    assertThat(history.mayHaveChanged(/* mayWrite= */ true)).isFalse();
     database.execute("UPDATE primacy.server SET replicated = true");
+    assertThat(history.mayHaveChanged(/* mayWrite= */ true)).isTrue();
     state();
     history.claim();
     assertThat(database.text("SELECT replicated FROM primacy.server")).isEqualTo("f");

@@ -139,7 +139,7 @@ final class TablesTest {
           "SELECT ON %s.server",
           "UPDATE ON %s.server",
           "SELECT ON SEQUENCE %s.version",
-          "USAGE ON SEQUENCE %s.version");
+          "UPDATE ON SEQUENCE %s.version"); // Includes what USAGE allows.
 
   /* Nodes and operators: both write records. */
   @Test
@@ -161,6 +161,7 @@ final class TablesTest {
       grant("exact_node", "exact", NODE);
       revoke("exact_node", "exact", NODE, i);
       sql(server, "UPDATE exact.server SET timeline = 0, replicated = true"); // After a failover.
+      sql(server, "DELETE FROM exact.record WHERE path = 'raised'");
       String name = "new" + i;
       try (ElectionBackend node =
           Nodes.open("n1", Nodes.url(server), "user", "exact_node", "schema", "exact")) {
@@ -194,7 +195,9 @@ final class TablesTest {
           answer[0] = question.ask();
           return !answer[0].contains("has not answered yet");
         });
-    assertEquals(isPermitted, !answer[0].contains("permission denied"), answer[0]);
+    boolean isRefused =
+        answer[0].contains("permission denied") || answer[0].contains("cannot raise");
+    assertEquals(isPermitted, !isRefused, answer[0]);
   }
 
   private static void grant(String role, String schema, List<String> rights) throws Exception {

@@ -13,15 +13,15 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.Leadership;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.recovery.CheckedNodes.Node;
-import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.Set;
-import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A primary with two standbys, of which commits wait for one. */
 final class PostgresSuccessorTest extends SuccessorScenarios {
+
+  private static final String STANDBYS = "ANY 1 (walreceiver)"; // The default name of both.
 
   private Server other;
 
@@ -30,9 +30,10 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
     primary = closing(new Postgres(PostgresServer.start()));
     successor = closing(primary.replica());
     other = closing(primary.replica());
-    primary.sql("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    primary.sql("ALTER SYSTEM SET synchronous_standby_names = '" + STANDBYS + "'");
     primary.sql("SELECT pg_reload_conf()");
-    await("commits wait").until(() -> primary.sql("SHOW synchronous_standby_names").equals("*"));
+    await("commits wait")
+        .until(() -> primary.sql("SHOW synchronous_standby_names").equals(STANDBYS));
   }
 
   @Override
@@ -108,7 +109,7 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
 
   @Test
   @Tag("soak")
-  void withoutTheGrantForTheSequenceNodesContinueAndWarn() throws Exception {
+  void withoutTheGrantForTheSequenceNobodyLeadsUntilItIsGiven() throws Exception {
     leadOnce();
     primary.sql(
         """
@@ -121,10 +122,12 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
     copy();
     failOver();
 
-    try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.election.jdbc.Succession")) {
-      cluster.start("n1", url(successor), "user", "node");
-      cluster.awaitAll();
-      assertThat(log.messages()).anyMatch(text -> text.contains("GRANT UPDATE ON SEQUENCE"));
-    }
+    Node node = cluster.start("n1", url(successor), "user", "node");
+    String grant = "GRANT UPDATE ON SEQUENCE primacy.version TO node;";
+    await("the refusal").until(() -> node.elections.session().refusal().orElse("").contains(grant));
+    cluster.requireNoNewLeader();
+
+    successor.sql(grant);
+    cluster.awaitAll();
   }
 }

@@ -48,7 +48,8 @@ public final class JdbcLogin {
 
   /** Sets an option, overriding any value in the URL. */
   public JdbcLogin with(String option, String value) {
-    String parameter = "(?<=[?&])" + Pattern.quote(option) + "=[^&]*(&|$)";
+    // MariaDB Connector/J ignores the case of a name, and takes a name without a value for true.
+    String parameter = "(?i)(?<=[?&])" + Pattern.quote(option) + "(=[^&]*)?(&|$)";
     url = url.replaceAll(parameter, "");
     options.setProperty(option, value);
     return this;

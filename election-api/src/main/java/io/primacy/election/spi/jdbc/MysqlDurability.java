@@ -11,7 +11,9 @@ import java.util.Set;
  * the fence use this to decide whether a server can lose commits.
  */
 public enum MysqlDurability {
-  /** {@link #MANAGED} on Amazon Aurora, and {@link #REPLICATION} on all other servers. */
+  /**
+   * Like {@link #REPLICATION}, except that the store refuses Amazon Aurora, which needs a choice.
+   */
   AUTO,
   /** Commits are kept by the disk of the server, and by its replicas if it has any. */
   REPLICATION,
@@ -35,13 +37,9 @@ public enum MysqlDurability {
 
   private static final Set<String> OFF = Set.of("OFF", "0");
 
-  /**
-   * Returns whether a server's underlying storage is trusted to keep its commits.
-   *
-   * @param variables the system variables of the server, by their names in lower case
-   */
-  public boolean trustsStorage(Map<String, String> variables) {
-    return this == MANAGED || (this == AUTO && variables.containsKey("aurora_version"));
+  /** Returns whether a server's underlying storage is trusted to keep its commits. */
+  public boolean trustsStorage() {
+    return this == MANAGED;
   }
 
   /**
@@ -51,7 +49,7 @@ public enum MysqlDurability {
    * @param variables the system variables of the server, by their names in lower case
    */
   public Optional<String> unsyncedVariable(Map<String, String> variables) {
-    if (trustsStorage(variables)) {
+    if (trustsStorage()) {
       return Optional.empty();
     }
     String flush = "innodb_flush_log_at_trx_commit";

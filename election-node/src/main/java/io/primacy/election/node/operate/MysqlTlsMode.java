@@ -1,11 +1,12 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.internal.Loopback;
 import java.util.regex.Pattern;
 
 /**
- * Adds an explicit {@code sslMode} to a MySQL or MariaDB URL, so that it behaves in a command as it
- * does in an application. The bundled driver would otherwise demand a trusted certificate, which no
- * default installation has.
+ * Translates the TLS options of a MySQL or MariaDB URL into an {@code sslMode}, because the bundled
+ * driver does not understand those of MySQL Connector/J. That driver verifies the server by
+ * default, which is relaxed only if the URL asks for it, or if all servers are on loopback.
  */
 final class MysqlTlsMode {
 
@@ -30,16 +31,9 @@ final class MysqlTlsMode {
         || (demandsTls && url.startsWith("jdbc:mariadb:"))) {
       return url;
     }
-    return withMode(url, demandsTls ? "REQUIRED" : "PREFERRED");
-  }
-
-  /**
-   * Returns whether {@link #makeExplicit} chooses a mode that accepts an unverified server,
-   * although the URL does not ask for that.
-   */
-  static boolean isImplied(String url) {
-    return !hasParameter(url, "ssl-?mode=")
-        && hasParameter(makeExplicit(url), "sslMode=(PREFERRED|REQUIRED)");
+    return Loopback.isUrl(url) || hasParameter(url, "verifyServerCertificate=(false|no)")
+        ? withMode(url, demandsTls ? "REQUIRED" : "PREFERRED")
+        : url;
   }
 
   private static boolean hasParameter(String url, String parameter) {

@@ -160,16 +160,6 @@ record StoreUrl(String provider, Map<String, String> settings) {
     return (isDatabase() || settings.containsKey(USER)) && !settings.containsKey(PASSWORD);
   }
 
-  /**
-   * Returns the URL that the backend receives, if {@link MysqlTlsMode} adds a TLS mode that the
-   * user did not choose.
-   */
-  Optional<String> urlWithImpliedTls() {
-    return Optional.ofNullable(settings.get("url"))
-        .filter(url -> provider.equals(MYSQL) && MysqlTlsMode.isImplied(url))
-        .map(MysqlTlsMode::makeExplicit);
-  }
-
   /** Returns the settings under their full configuration keys. */
   Map<String, String> keys() {
     Map<String, String> effective = new TreeMap<>(settings);

@@ -66,16 +66,20 @@ class StoreUrlTest {
 
   @ParameterizedTest
   @CsvSource({
-    "mysql, a=b, a=b&sslMode=PREFERRED",
-    "mysql, useSSL=false, sslMode=DISABLED",
-    "mysql, useSSL=true&requireSSL=true, sslMode=REQUIRED",
-    "mysql, ssl-mode=VERIFY_CA, sslMode=VERIFY_CA",
-    "mysql, verifyServerCertificate=true, verifyServerCertificate=true",
-    "mariadb, serverSslCert=ca.pem, serverSslCert=ca.pem",
-    "mariadb, useSsl=true, useSsl=true"
+    "mysql://db1, a=b, a=b",
+    "mysql://db1, useSSL=false, sslMode=DISABLED",
+    "mysql://db1, useSSL=true&requireSSL=true, useSSL=true&requireSSL=true",
+    "mysql://db1, useSSL=true&verifyServerCertificate=false, verifyServerCertificate=false&sslMode=REQUIRED",
+    "mysql://db1, ssl-mode=VERIFY_CA, sslMode=VERIFY_CA",
+    "'mysql://localhost,db1', a=b, a=b",
+    "mysql://localhost, a=b, a=b&sslMode=PREFERRED",
+    "mysql://localhost, useSSL=true&requireSSL=true, sslMode=REQUIRED",
+    "mysql://localhost, verifyServerCertificate=true, verifyServerCertificate=true",
+    "mariadb://localhost, serverSslCert=ca.pem, serverSslCert=ca.pem",
+    "mariadb://localhost, useSsl=true, useSsl=true"
   })
-  void tlsIsAsStrictAsTheUrlDemands(String scheme, String given, String used) {
-    String start = "jdbc:" + scheme + "://db1/app?";
+  void verificationIsRelaxedOnlyOnRequestOrOnLoopback(String servers, String given, String used) {
+    String start = "jdbc:" + servers + "/app?";
     assertThat(StoreUrl.parse(start + given).keys())
         .containsEntry("election.mysql.url", start + used);
   }

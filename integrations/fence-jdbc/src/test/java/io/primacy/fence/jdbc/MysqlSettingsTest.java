@@ -39,12 +39,10 @@ class MysqlSettingsTest {
   }
 
   @Test
-  void theStorageOfAuroraKeepsCommits() {
+  void theStorageOfAuroraIsNotTrustedUnasked() {
     Map<String, String> settings = with("innodb_flush_log_at_trx_commit", "0");
     settings.put("aurora_version", "3.08.0");
-    assertEquals("", danger(settings));
-    String checked = MysqlSettings.unsafeReason(settings, MysqlDurability.REPLICATION);
-    assertThat(checked).contains("Set innodb_flush_log_at_trx_commit = 1.");
+    assertThat(danger(settings)).contains("Set innodb_flush_log_at_trx_commit = 1.");
   }
 
   @Test

@@ -283,7 +283,7 @@ class RunbooksTest {
     PostgresServer standby = primary.standby();
     servers.add(standby);
     startWithPostgres(primary);
-    sql("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    sql("ALTER SYSTEM SET synchronous_standby_names = 'walreceiver'");
     sql("SELECT pg_reload_conf()");
     TimeUnit.SECONDS.sleep(10); // The nodes store that commits wait for the standby.
 
