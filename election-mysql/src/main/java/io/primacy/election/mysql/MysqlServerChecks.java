@@ -41,6 +41,7 @@ final class MysqlServerChecks {
    * could grant a token twice, and the loss would go unnoticed because it is still the same server.
    */
   static void requireFlushedCommits(Map<String, String> variables, MysqlDurability durability) {
+    requireChoiceOnAurora(variables, durability);
     Optional<String> unsynced = durability.unsyncedVariable(variables);
     if (unsynced.isPresent()) {
       throw unsyncedRefusal(unsynced.get(), String.valueOf(variables.get(unsynced.get())));
@@ -57,7 +58,8 @@ final class MysqlServerChecks {
   }
 
   /** Refuses to guess whether Aurora's storage keeps all commits, which depends on its regions. */
-  static void requireChoiceOnAurora(Map<String, String> variables, MysqlDurability durability) {
+  private static void requireChoiceOnAurora(
+      Map<String, String> variables, MysqlDurability durability) {
     if (durability == MysqlDurability.AUTO && variables.containsKey("aurora_version")) {
       throw BackendException.refused(
           "The database is Amazon Aurora, which keeps all commits only in a failover within one"
