@@ -33,6 +33,11 @@ final class ClientCertificate {
     this.password = config.getProperty("zookeeper.ssl.keyStore.password", "");
   }
 
+  /** Returns whether this process presents a certificate. */
+  boolean isConfigured() {
+    return file.isPresent();
+  }
+
   /**
    * Returns when the certificate expires, or empty if there is no readable certificate. Reads the
    * file again only if it has changed or was unreadable.

@@ -8,17 +8,14 @@ import io.primacy.election.zookeeper.ServerAnswer.Creation;
 import io.primacy.election.zookeeper.ServerAnswer.Missing;
 import io.primacy.election.zookeeper.ServerAnswer.NamespaceRead;
 import io.primacy.election.zookeeper.ServerAnswer.NamespaceWatched;
-import io.primacy.election.zookeeper.ServerAnswer.Role;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +28,10 @@ final class EnsembleCheck {
   private static final Logger LOG = System.getLogger(EnsembleCheck.class.getName());
 
   private static final String STANDALONE_REFUSED_MESSAGE =
-      "runs standalone, and shares no data with the ensemble of the other listed servers, so this"
-          + " process does not use it. If they have the current data, have this server rebuilt. If"
-          + " only this server has it, stop the others, list only this one in"
-          + " primacy.election.zookeeper.connect, and restart this process.";
-  private static final String STANDALONE_IN_USE_MESSAGE =
-      "runs standalone, although primacy.election.zookeeper.connect lists several servers. This"
-          + " process uses it until one of them answers as part of an ensemble. Meanwhile there can"
-          + " be two leaders, unless all nodes use this server. Correct its zoo.cfg, or list only"
-          + " this server.";
+      "runs standalone, and shares no data with the other servers in"
+          + " primacy.election.zookeeper.connect, so this process does not use it. If they have the"
+          + " current data, have this server rebuilt. If only this server has it, list only this one"
+          + " on all nodes, stop the others, and restart this process.";
   private static final String UNKNOWN_ROLE_MESSAGE =
       "does not answer srvr, so this process cannot tell whether it belongs to the ensemble. Check"
           + " its maxClientCnxns, and any proxy in front of it.";
@@ -173,12 +165,9 @@ final class EnsembleCheck {
     }
 
     private void perform(Action action) {
-      RoleSurvey survey = connection.survey();
       switch (action) {
-        case ASK_SERVER -> queryRole(survey::roleOf);
-        case ASK_SERVER_LATER -> loop.schedule(lease, () -> queryRole(survey::roleOf));
-        case ASK_OTHERS -> queryRole(survey::lookForEnsemble);
-        case ASK_OTHERS_LATER -> loop.schedule(lease, () -> queryRole(survey::lookForEnsemble));
+        case ASK_SERVER -> queryRole();
+        case ASK_SERVER_LATER -> loop.schedule(lease, this::queryRole);
         case START_SURVEY_TIMER ->
             loop.schedule(surveyTimeout, () -> onAnswer(Missing.SURVEY_TIMED_OUT));
         case READ_NAMESPACE -> readNamespace();
@@ -191,14 +180,16 @@ final class EnsembleCheck {
             connection.onRefused().accept(prefixWithServer(STANDALONE_REFUSED_MESSAGE));
         case REFUSE_OTHER_NAMESPACE ->
             connection.onRefused().accept(prefixWithServer(missingNamespaceMessage()));
-        case WARN_STANDALONE -> warnOnce(prefixWithServer(STANDALONE_IN_USE_MESSAGE));
         case WARN_UNKNOWN_ROLE -> warnOnce(prefixWithServer(UNKNOWN_ROLE_MESSAGE));
       }
     }
 
-    private void queryRole(Function<InetSocketAddress, CompletableFuture<Role>> query) {
+    private void queryRole() {
       if (!isObsolete()) {
-        query.apply(connection.server()).thenAccept(role -> loop.execute(() -> onAnswer(role)));
+        connection
+            .survey()
+            .roleOf(connection.server())
+            .thenAccept(role -> loop.execute(() -> onAnswer(role)));
       }
     }
 

@@ -49,7 +49,8 @@ record EnsembleState(
 
     History afterUsing(Role role) {
       boolean isMember = role == Role.MEMBER;
-      return new History(usedMember || isMember, usedStandalone || role.isStandalone(), isMember);
+      return new History(
+          usedMember || isMember, usedStandalone || role == Role.STANDALONE, isMember);
     }
   }
 

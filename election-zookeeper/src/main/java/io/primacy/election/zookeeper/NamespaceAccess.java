@@ -2,6 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;
@@ -167,7 +168,7 @@ final class NamespaceAccess {
    * not change it either.
    */
   private CompletableFuture<List<String>> checkRoot(ZooKeeper zooKeeper) {
-    if (root.equals("/") || settings.get(ZookeeperSettings.ACL) == Access.OPEN) {
+    if (root.equals("/") || !ZookeeperSettings.hasAccess(settings, Access.CREATOR)) {
       return completedFuture(List.of());
     }
     return getAcl(zooKeeper, root)
@@ -176,13 +177,14 @@ final class NamespaceAccess {
             found.filter(ZnodeAcl::isOpen).isEmpty()
                 ? List.of()
                 : List.of(
-                    "Any ZooKeeper client can change "
-                        + root
-                        + " (its ACL contains world:anyone), and so take the name of a new"
-                        + " namespace. Run 'addauth' with the credentials of the nodes in"
-                        + " zkCli.sh, then 'setAcl "
-                        + root
-                        + " auth::cdrwa'."));
+                    WarningTexts.unsafe(
+                        "Any ZooKeeper client can change "
+                            + root
+                            + " (its ACL contains world:anyone), and so take the name of a new"
+                            + " namespace. Run 'addauth' with the credentials of the nodes in"
+                            + " zkCli.sh, then 'setAcl "
+                            + root
+                            + " auth::cdrwa'.")));
   }
 
   /**
@@ -233,7 +235,19 @@ final class NamespaceAccess {
                 + znode.path
                 + " (its ACL contains world:anyone), and so appoint any leader. "
                 + advice)
+        .map(this::rate)
         .toList();
+  }
+
+  /* Open znodes are unsafe, unless the operator has written that they are meant to be open. */
+  private String rate(String warning) {
+    if (ZookeeperSettings.hasAccess(settings, Access.OPEN)) {
+      return warning;
+    }
+    return WarningTexts.unsafe(
+        ZookeeperSettings.hasAccess(settings, Access.CREATOR)
+            ? warning
+            : warning + " To accept this, set primacy.election.zookeeper.acl = open.");
   }
 
   private String manualFix() {

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -48,7 +47,7 @@ record RoleSurvey(
 
     private Role role() {
       if (isStandalone()) {
-        return Role.STANDALONE_UNCHECKED;
+        return Role.STANDALONE;
       }
       return isInQuorum() ? Role.MEMBER : Role.UNKNOWN;
     }
@@ -91,29 +90,6 @@ record RoleSurvey(
     return hasMultipleServers()
         ? query(server).thenApply(Answer::role)
         : completedFuture(Role.MEMBER);
-  }
-
-  /**
-   * Determines the role of a standalone server by asking the other servers whether they belong to
-   * an ensemble. The first member to respond decides, so an unresponsive server does not delay that
-   * result.
-   */
-  CompletableFuture<Role> lookForEnsemble(InetSocketAddress standalone) {
-    CompletableFuture<Role> result = new CompletableFuture<>();
-    Consumer<Answer> completeIfMember =
-        answer -> {
-          if (answer.isInQuorum() || answer.lacksQuorum()) {
-            result.complete(Role.STANDALONE_BESIDE_ENSEMBLE);
-          }
-        };
-    CompletableFuture.allOf(
-            servers.stream()
-                // Names are compared, because servers behind a TLS proxy can share an address.
-                .filter(server -> !hostAndPort(server).equals(hostAndPort(standalone)))
-                .map(server -> query(server).thenAccept(completeIfMember))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenRun(() -> result.complete(Role.STANDALONE_WITHOUT_ENSEMBLE));
-    return result;
   }
 
   static String hostAndPort(InetSocketAddress server) {

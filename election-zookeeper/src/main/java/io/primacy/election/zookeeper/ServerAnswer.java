@@ -22,16 +22,8 @@ sealed interface ServerAnswer {
     MEMBER,
     /** The server has not reported its role. */
     UNKNOWN,
-    /** The server runs standalone, and the other servers have yet to answer. */
-    STANDALONE_UNCHECKED,
-    /** The server runs standalone, and no other server answers as part of an ensemble. */
-    STANDALONE_WITHOUT_ENSEMBLE,
-    /** The server runs standalone, although another server is part of an ensemble. */
-    STANDALONE_BESIDE_ENSEMBLE;
-
-    boolean isStandalone() {
-      return this != MEMBER && this != UNKNOWN;
-    }
+    /** The server runs standalone, although other servers are listed. */
+    STANDALONE
   }
 
   /** The namespace's znode on a server that is not in use yet; empty if the znode is missing. */

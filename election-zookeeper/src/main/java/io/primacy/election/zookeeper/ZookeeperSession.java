@@ -45,7 +45,6 @@ final class ZookeeperSession {
 
   private final ZooKeeper zooKeeper;
   private final String root;
-  private final List<ACL> acl;
   private final Consumer<Error> errorHandler;
   private final int maxResponseBytes;
   private final WriteBatcher writes;
@@ -59,10 +58,9 @@ final class ZookeeperSession {
    *
    * @param errorHandler receives errors, on ZooKeeper's event thread
    */
-  ZookeeperSession(ZooKeeper zooKeeper, String root, List<ACL> acl, Consumer<Error> errorHandler) {
+  ZookeeperSession(ZooKeeper zooKeeper, String root, Consumer<Error> errorHandler) {
     this.zooKeeper = zooKeeper;
     this.root = root;
-    this.acl = acl;
     this.errorHandler = errorHandler;
     int defaultMaxBytes = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
     this.maxResponseBytes =
@@ -209,12 +207,25 @@ final class ZookeeperSession {
     writes.add(write);
   }
 
-  Op createOp(String path, byte[] data) {
-    return Op.create(path, data, acl, CreateMode.PERSISTENT);
+  /** Reads a znode's ACL; empty if the znode is missing. */
+  void readAcl(String path, Consumer<Optional<List<ACL>>> onSuccess, Consumer<Code> onFailure) {
+    catchUpIfNeeded();
+    zooKeeper.getACL(
+        path,
+        null,
+        (rc, requestPath, context, acl, stat) -> {
+          boolean isMissing = ZookeeperErrors.code(rc) == Code.NONODE;
+          Code code = isMissing ? Code.OK : ZookeeperErrors.code(rc);
+          dispatchResult(
+              (code == Code.OK && !caughtUp ? Code.CONNECTIONLOSS : code).intValue(),
+              () -> onSuccess.accept(isMissing ? Optional.empty() : Optional.of(acl)),
+              onFailure);
+        },
+        null);
   }
 
   /** Creates an empty znode. */
-  void create(String path, Runnable onSuccess, Consumer<Code> onFailure) {
+  void create(String path, List<ACL> acl, Runnable onSuccess, Consumer<Code> onFailure) {
     zooKeeper.create(
         path,
         new byte[0],

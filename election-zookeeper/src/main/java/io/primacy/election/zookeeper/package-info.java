@@ -6,7 +6,8 @@
  * <ul>
  *   <li>Entry points: {@code ZookeeperProvider}, {@code ZookeeperBackend}
  *   <li>Settings: {@code ZookeeperSettings}, {@code ClientSetup}, {@code ClientVersion}
- *   <li>Security: {@code SaslSetup}, {@code ClientCertificate}, {@code NamespaceAccess}
+ *   <li>Security: {@code SaslSetup}, {@code ClientCertificate}, {@code NamespaceAccess}, {@code
+ *       NewZnodeAcl}
  * </ul>
  *
  * <h2>Records</h2>

@@ -32,9 +32,7 @@ final class EnsembleRulesTest {
           "resumed",
           "MEMBER",
           "UNKNOWN",
-          "STANDALONE_UNCHECKED",
-          "STANDALONE_WITHOUT_ENSEMBLE",
-          "STANDALONE_BESIDE_ENSEMBLE",
+          "STANDALONE",
           "read-1",
           "read-2",
           "read-none",
@@ -50,17 +48,13 @@ final class EnsembleRulesTest {
       delimiter = '|',
       textBlock =
           """
-          new                                                                 | START_SURVEY_TIMER ASK_SERVER
-          new-only                                                            | ACCEPT ASK_SERVER
-          new MEMBER read-none                                                | ACCEPT
-          new STANDALONE_UNCHECKED                                            | ASK_OTHERS
-          new STANDALONE_UNCHECKED STANDALONE_BESIDE_ENSEMBLE                 | REFUSE_STANDALONE
-          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE                | READ_NAMESPACE ASK_OTHERS_LATER
-          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1         | ACCEPT WARN_STANDALONE
-          new timeout read-1 STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE | WARN_STANDALONE ASK_OTHERS_LATER
-          new timeout read-1 STANDALONE_UNCHECKED STANDALONE_BESIDE_ENSEMBLE  | REFUSE_STANDALONE
-          new UNKNOWN                                                         | READ_NAMESPACE ASK_SERVER_LATER
-          new UNKNOWN read-1 UNKNOWN                                          | WARN_UNKNOWN_ROLE ASK_SERVER_LATER
+          new                           | START_SURVEY_TIMER ASK_SERVER
+          new-only                      | ACCEPT ASK_SERVER
+          new MEMBER read-none          | ACCEPT
+          new STANDALONE                | REFUSE_STANDALONE
+          new timeout read-1 STANDALONE | REFUSE_STANDALONE
+          new UNKNOWN                   | READ_NAMESPACE ASK_SERVER_LATER
+          new UNKNOWN read-1 UNKNOWN    | WARN_UNKNOWN_ROLE ASK_SERVER_LATER
           """)
   void aStartingNodeChoosesServersAsInTheTable(String answers, String actions) {
     requireLastActions(answers, actions);
@@ -76,13 +70,13 @@ final class EnsembleRulesTest {
           new MEMBER read-2                                        | REFUSE_OTHER_NAMESPACE
           new-only MEMBER read-none                                | REFUSE_OTHER_NAMESPACE
           watched-none new MEMBER read-2                           | ACCEPT
-          new STANDALONE_UNCHECKED                                 | REFUSE_STANDALONE
-          new STANDALONE_UNCHECKED new MEMBER read-1               | ACCEPT
-          new STANDALONE_UNCHECKED new MEMBER read-2               | REFUSE_OTHER_NAMESPACE
+          new STANDALONE                                           | REFUSE_STANDALONE
+          new STANDALONE new MEMBER read-1                         | ACCEPT
+          new STANDALONE new MEMBER read-2                         | REFUSE_OTHER_NAMESPACE
           resumed                                                  | ACCEPT ASK_SERVER
-          resumed STANDALONE_UNCHECKED                             | REFUSE_STANDALONE
-          resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-1 | INVALIDATE_VERSIONS ACCEPT
-          resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-2 | REFUSE_OTHER_NAMESPACE
+          resumed STANDALONE                                       | REFUSE_STANDALONE
+          resumed watched-2 STANDALONE new MEMBER read-1           | INVALIDATE_VERSIONS ACCEPT
+          resumed watched-2 STANDALONE new MEMBER read-2           | REFUSE_OTHER_NAMESPACE
           """)
   void aNodeThatHasUsedAnEnsembleChoosesServersAsInTheTable(String answers, String actions) {
     requireLastActions("new MEMBER read-1 watched-1 " + answers, actions);
@@ -93,18 +87,13 @@ final class EnsembleRulesTest {
       delimiter = '|',
       textBlock =
           """
-          STANDALONE_BESIDE_ENSEMBLE                                     | REFUSE_STANDALONE
-          STANDALONE_BESIDE_ENSEMBLE new timeout read-2                  | INVALIDATE_VERSIONS ACCEPT
-          new MEMBER read-2                                              | INVALIDATE_VERSIONS ACCEPT
-          new MEMBER read-2 new STANDALONE_UNCHECKED                     | REFUSE_STANDALONE
-          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1    | INVALIDATE_VERSIONS ACCEPT WARN_STANDALONE
-          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-none | REFUSE_OTHER_NAMESPACE
+          new timeout read-2 | INVALIDATE_VERSIONS ACCEPT
+          new MEMBER read-2  | INVALIDATE_VERSIONS ACCEPT
+          new STANDALONE     | REFUSE_STANDALONE
           """)
-  void aNodeThatHasStartedOnAStandaloneServerChoosesServersAsInTheTable(
+  void aNodeWhoseServerTurnedOutToBeStandaloneChoosesServersAsInTheTable(
       String answers, String actions) {
-    requireLastActions(
-        "new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1 watched-1 " + answers,
-        actions);
+    requireLastActions("new timeout read-1 watched-1 STANDALONE " + answers, actions);
   }
 
   /* Extends each sequence by each possible answer, until that leads to no new situation. */
@@ -189,11 +178,8 @@ final class EnsembleRulesTest {
     }
 
     private static Optional<Action> questionFor(ServerAnswer answer) {
-      if (answer instanceof Role found) {
-        return Optional.of(
-            found == Role.STANDALONE_WITHOUT_ENSEMBLE || found == Role.STANDALONE_BESIDE_ENSEMBLE
-                ? Action.ASK_OTHERS
-                : Action.ASK_SERVER);
+      if (answer instanceof Role) {
+        return Optional.of(Action.ASK_SERVER);
       }
       if (answer instanceof NamespaceRead || answer == Missing.NO_READ_PERMISSION) {
         return Optional.of(Action.READ_NAMESPACE);
@@ -236,18 +222,16 @@ final class EnsembleRulesTest {
     private void noteUse() {
       if (isInUse) {
         usedMember |= role == Role.MEMBER;
-        usedStandalone |= role.isStandalone();
+        usedStandalone |= role == Role.STANDALONE;
         hasDoubtfulVersions = role != Role.MEMBER;
       }
     }
 
     private void checkDecision(ServerAnswer answer) {
       boolean accepts = actions.contains(Action.ACCEPT);
-      boolean isOutside =
-          role == Role.STANDALONE_BESIDE_ENSEMBLE || (role.isStandalone() && usedMember);
       require(
-          actions.contains(Action.REFUSE_STANDALONE) == isOutside,
-          "a standalone server is refused exactly if an ensemble is known");
+          actions.contains(Action.REFUSE_STANDALONE) == (role == Role.STANDALONE),
+          "exactly the standalone servers are refused");
       require(
           actions.contains(Action.INVALIDATE_VERSIONS) == (accepts && hasDoubtfulVersions),
           "only a member's versions stay valid on the next server");
@@ -276,7 +260,6 @@ final class EnsembleRulesTest {
     private void perform(Action action) {
       switch (action) {
         case ASK_SERVER, ASK_SERVER_LATER -> ask(Action.ASK_SERVER);
-        case ASK_OTHERS, ASK_OTHERS_LATER -> ask(Action.ASK_OTHERS);
         case START_SURVEY_TIMER, READ_NAMESPACE -> ask(action);
         case REFUSE_STANDALONE, REFUSE_OTHER_NAMESPACE -> isOpen = false;
         case ACCEPT -> {
@@ -284,8 +267,6 @@ final class EnsembleRulesTest {
           noteUse();
         }
         case INVALIDATE_VERSIONS -> require(!isInUse, "versions are invalidated before any use");
-        case WARN_STANDALONE ->
-            require(isInUse && role == Role.STANDALONE_WITHOUT_ENSEMBLE, "the warning is true");
         case WARN_UNKNOWN_ROLE -> require(role == Role.UNKNOWN, "the warning is true");
       }
     }
@@ -303,7 +284,7 @@ final class EnsembleRulesTest {
             isInUse || awaitsAny(Action.START_SURVEY_TIMER, Action.READ_NAMESPACE),
             "no connection waits for ever");
         require(
-            role == Role.MEMBER || awaitsAny(Action.ASK_SERVER, Action.ASK_OTHERS),
+            role == Role.MEMBER || awaitsAny(Action.ASK_SERVER),
             "a doubtful server is checked again");
       }
     }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ final class ManyWatchesTest {
   @BeforeEach
   void watchMany() throws Exception {
     zooKeeper = new ScriptedZookeeper();
-    session = new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, error -> {});
+    session = new ZookeeperSession(zooKeeper, "/primacy", error -> {});
     watches.onConnected(session);
     for (int i = 0; i < 32; i++) {
       watch("/" + i);

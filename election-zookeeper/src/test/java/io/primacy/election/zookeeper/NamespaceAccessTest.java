@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import static io.primacy.election.internal.WarningTexts.unsafe;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.get;
 import static io.primacy.election.zookeeper.Nodes.read;
@@ -18,6 +19,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.Certificates;
 import java.nio.file.Path;
@@ -50,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("service")
 final class NamespaceAccessTest {
 
-  private static final String[] OPEN = {};
+  private static final String[] OPEN = {"acl", "open"};
   private static final String[] CREATOR = {"auth", "primacy:secret", "acl", "creator"};
   private static final String[] OTHER = {"auth", "bob:secret", "acl", "creator"};
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -151,7 +153,7 @@ final class NamespaceAccessTest {
   }
 
   private String wouldExclude(String nodes) {
-    return anyoneCanChange(space)
+    return unsafe(anyoneCanChange(space))
         + "Access is not restricted yet, because these nodes would lose it: "
         + nodes
         + ". Restart each with the primacy.election.zookeeper.auth and acl of this node. If they no longer"
@@ -167,8 +169,63 @@ final class NamespaceAccessTest {
   }
 
   @Test
+  void openZnodesAreUnsafeUnlessTheSettingAcceptsThem() throws Exception {
+    try (var node = start("n1")) {
+      assertThat(warnings(node))
+          .containsExactly(
+              unsafe(openToAnyone(space))
+                  + " To accept this, set primacy.election.zookeeper.acl = open.");
+    }
+  }
+
+  @Test
+  void aNodeWithALoginButNoAclDoesNotStart() {
+    assertThat(assertThrows(BackendException.class, () -> open("n1", "auth", "a:b").close()))
+        .hasMessageContainingAll("acl = creator", "acl = open");
+  }
+
+  @Test
+  void aCommandWithoutAclGivesNewZnodesThatOfTheNamespace() throws Exception {
+    try (var node = start("n1", with(CREATOR, "writers", identity("bob:secret")));
+        var command = open("desk", true, "auth", "bob:secret")) {
+      long version = committed(write(command, "ledger", 0, "paused"));
+      String record = space + "/elections/ledger";
+      String mark = operator.zooKeeper().getChildren(record, false).getFirst();
+      operator.zooKeeper().delete(record + "/" + mark, -1);
+      version = committed(write(command, "ledger", version, "with a new mark"));
+
+      for (String znode : ZKUtil.listSubTreeBFS(operator.zooKeeper(), space)) {
+        assertThat(aclOf(znode)).as(znode).isEqualTo(aclOf(space));
+      }
+      committed(write(node, "ledger", version, "claimed"));
+    }
+  }
+
+  @Test
+  void aCommandWithoutAclLocksNobodyOutOfAnOpenOrNewNamespace() throws Exception {
+    try (var command = open("desk", true, "auth", "bob:secret");
+        var node = open("n1")) {
+      for (String election : List.of("first", "second")) {
+        committed(write(node, election, committed(write(command, election, 0, "one")), "two"));
+      }
+    }
+  }
+
+  @Test
+  void aCommandDoesNotCopyAnAclThatItSeesOnlyInPart() throws Exception {
+    List<ACL> acl = new ArrayList<>(Ids.CREATOR_ALL_ACL);
+    acl.add(new ACL(Perms.ALL & ~Perms.ADMIN, Ids.ANYONE_ID_UNSAFE));
+    operator.create(space, "", acl);
+    try (var command = open("desk", true)) {
+      assertThat(unknown(write(command, "ledger", 0, "one")).getMessage())
+          .contains("permission admin", "primacy.election.zookeeper.acl");
+      assertThat(operator.zooKeeper().getChildren(space, false)).isEmpty();
+    }
+  }
+
+  @Test
   void znodesThatEveryClientCanChangeCauseOneWarning() throws Exception {
-    try (var backend = open("n1")) {
+    try (var backend = open("n1", OPEN)) {
       assertEquals(List.of(), warnings(backend), "no znodes exist");
       committed(write(backend, "ledger", 0, "one"));
       assertEquals(List.of(openToAnyone(space)), warnings(backend));
@@ -195,7 +252,7 @@ final class NamespaceAccessTest {
     try (var node = start("n1", CREATOR)) {
       assertEquals(
           List.of(
-              "Any ZooKeeper client can change /primacy (its ACL contains world:anyone), and"
+              "Unsafe: Any ZooKeeper client can change /primacy (its ACL contains world:anyone), and"
                   + " so take the name of a new namespace. Run 'addauth' with the credentials of"
                   + " the nodes in zkCli.sh, then 'setAcl /primacy auth::cdrwa'."),
           get(node.warnings("n1")));
@@ -261,7 +318,7 @@ final class NamespaceAccessTest {
       committed(write(before, "ledger", 0, "one"));
     }
     try (var node = start("n1", with(CREATOR, "readers", identity("monitor:hidden")));
-        var reader = open("reader", "auth", "monitor:hidden")) {
+        var reader = open("reader", true, "auth", "monitor:hidden")) {
       assertEquals(List.of(), warnings(node));
       committed(write(node, "later", 0, "two"));
       for (String election : List.of("ledger", "later")) {
@@ -303,7 +360,7 @@ final class NamespaceAccessTest {
     try (var node = start("n1", OPEN);
         var command = open("n1", true, CREATOR)) {
       committed(write(node, "ledger", 0, "one"));
-      assertEquals(List.of(openToAnyone(space)), warnings(command));
+      assertEquals(List.of(unsafe(openToAnyone(space))), warnings(command));
       assertThat(znodesWithAnyone()).contains(space + "/elections/ledger");
     }
   }

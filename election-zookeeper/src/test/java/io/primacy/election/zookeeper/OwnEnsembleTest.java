@@ -14,6 +14,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.testing.LogCapture;
+import io.primacy.voters.LocalVoters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -68,34 +69,21 @@ final class OwnEnsembleTest {
   }
 
   @Test
-  void aNodeThatFoundOnlyAStandaloneServerWarnsAndMovesWhenTheEnsembleReturns() throws Exception {
+  void aNodeThatFindsOnlyAStandaloneServerWaitsForTheEnsemble() throws Exception {
     first.leadTo(standalone);
     try (var backend = openBoth()) {
-      commit(backend, "ledger", 0, "astray");
-      await().until(() -> log.contains("two leaders"));
+      CompletionStage<WriteOutcome> waiting = backend.write(Nodes.key("new"), 0, Nodes.bytes("x"));
+      await().until(() -> hasLeft(first) || hasNamespace(standalone));
+      assertThat(hasNamespace(standalone)).isFalse();
 
       second.leadTo(ensemble);
 
-      await().until(() -> read(backend, "ledger").isEmpty());
-      commit(backend, "ledger", 0, "at home");
+      Nodes.committed(Nodes.get(waiting));
       assertThat(hasNamespace(ensemble)).isTrue();
-      assertThat(hasLeft(first)).isTrue();
       assertThat(log.messages())
           .as("The standalone server may have the only copy of the data")
           .anyMatch(text -> text.contains("If only this server has it"))
           .noneMatch(text -> text.contains("delete"));
-    }
-  }
-
-  @Test
-  void aNodeMovesEvenIfTheStandaloneServerStopsBeforeTheEnsembleReturns() throws Exception {
-    first.leadTo(standalone);
-    try (var backend = openBoth()) {
-      settle(backend);
-
-      moveWithoutSession(backend, ensemble);
-
-      assertThat(read(backend, "ledger")).isEmpty();
     }
   }
 
@@ -108,7 +96,6 @@ final class OwnEnsembleTest {
       moveWithoutSession(backend, standalone);
 
       await().until(() -> hasLeft(first));
-      assertThat(log.messages()).noneMatch(text -> text.contains("This process uses it"));
       first.leadTo(ensemble);
       assertThat(read(backend, "ledger")).isPresent();
     }
@@ -160,10 +147,12 @@ final class OwnEnsembleTest {
     }
     try (TestEnsemble copy = ensemble.standaloneCopy()) {
       first.leadTo(copy);
+      first.ignoreSurveys(true);
       try (Elections elections = Elections.open(config)) {
         Nodes.get(
             elections.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
-        await().until(() -> log.contains("This process uses it"));
+        first.ignoreSurveys(false);
+        await().until(() -> hasLeft(first));
 
         first.leadTo(ensemble);
 
@@ -179,7 +168,8 @@ final class OwnEnsembleTest {
       long shared = commit(rival, "ledger", 0, "shared");
       try (TestEnsemble copy = ensemble.standaloneCopy();
           Operator operator = new Operator(ensemble.connect());
-          var backend = openBoth()) {
+          var backend = Nodes.open(first + "," + second, namespace, Nodes.SHORT_TIMEOUT)) {
+        first.ignoreSurveys(true); // So it is used until it states its role.
         first.leadTo(copy);
         long astray = commit(backend, "ledger", shared, "astray");
         operator.writeOften("/busy", 50);
@@ -187,9 +177,10 @@ final class OwnEnsembleTest {
         ZookeeperSession before = session(backend);
 
         second.leadTo(ensemble);
+        first.ignoreSurveys(false);
         await().until(() -> !backend.connection().isLatest(before));
 
-        assertThat(write(backend, "ledger", astray, "late"))
+        assertThat(LocalVoters.writeUntilKnown(backend, Nodes.key("ledger"), astray, "late"))
             .isInstanceOf(WriteOutcome.Conflict.class);
         assertThat(text(read(rival, "ledger").orElseThrow())).isEqualTo("rival");
       }
@@ -263,28 +254,14 @@ final class OwnEnsembleTest {
   }
 
   @Test
-  void oneStandaloneServerMayHaveTwoAddresses() throws Exception {
+  void twoStandaloneServersAreBothRefusedAndEachCallSaysWhy() throws Exception {
     first.leadTo(standalone);
     second.leadTo(standalone);
-    try (var backend = openBoth()) {
-      settle(backend);
-
-      moveWithoutSession(backend, standalone);
-
-      assertThat(read(backend, "ledger")).isPresent();
-    }
-  }
-
-  /* With TLS, each request costs the server a handshake, which delays its other clients. */
-  @Test
-  void aStandaloneServerIsAskedOncePerConnection() throws Exception {
-    first.leadTo(standalone);
-    try (var backend = openBoth()) {
-      settle(backend);
-
-      await().until(() -> second.surveys() >= 2);
-
-      assertThat(first.surveys()).isOne();
+    try (var backend = Nodes.open(first + "," + second, namespace, Nodes.SHORT_TIMEOUT)) {
+      await()
+          .until(
+              () -> unknown(write(backend, "new", 0, "x")).getMessage(),
+              why -> why.contains("runs standalone") && why.contains("list only this one"));
     }
   }
 

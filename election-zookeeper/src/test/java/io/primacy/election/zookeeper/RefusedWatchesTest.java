@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ final class RefusedWatchesTest {
   @BeforeEach
   void connect() throws Exception {
     zooKeeper = new ScriptedZookeeper();
-    session = new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, error -> {});
+    session = new ZookeeperSession(zooKeeper, "/primacy", error -> {});
     watches.onConnected(session);
   }
 

@@ -283,6 +283,8 @@ final class TlsTest {
     List<String> settings =
         new ArrayList<>(
             List.of(
+                "acl",
+                "open",
                 "tls",
                 "true",
                 "tls-keystore",

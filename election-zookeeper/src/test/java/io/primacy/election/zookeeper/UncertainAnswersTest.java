@@ -12,7 +12,6 @@ import io.primacy.testing.Fields;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,17 @@ final class UncertainAnswersTest {
     ZnodeReader reader =
         new ZnodeReader(connection, errors, loop, versions, check::state, path -> {});
     context =
-        new ConditionalWrite.Context(connection, reader, versions, errors, "/primacy", () -> 42);
+        new ConditionalWrite.Context(
+            connection,
+            reader,
+            versions,
+            errors,
+            new NewZnodeAcl(
+                Nodes.context("127.0.0.1:1", "test", Nodes.CALL_TIMEOUT),
+                new Layout("/primacy", "test"),
+                errors),
+            "/primacy",
+            () -> 42);
     beginSession().catchUp(() -> {}, code -> {});
     zooKeeper.answer("multi", Code.OK);
     versions.remember(PATH, new CachedVersion(10, 0, 42, true));
@@ -122,8 +131,7 @@ final class UncertainAnswersTest {
   }
 
   private ZookeeperSession beginSession() throws ReflectiveOperationException {
-    ZookeeperSession session =
-        new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, error -> {});
+    ZookeeperSession session = new ZookeeperSession(zooKeeper, "/primacy", error -> {});
     Fields.set(connection, "session", session);
     Fields.set(connection, "usable", true);
     return session;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ final class ZookeeperSessionTest {
   @BeforeEach
   void open() throws Exception {
     zooKeeper = new ScriptedZookeeper();
-    session = new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, errors::add);
+    session = new ZookeeperSession(zooKeeper, "/primacy", errors::add);
   }
 
   @AfterEach

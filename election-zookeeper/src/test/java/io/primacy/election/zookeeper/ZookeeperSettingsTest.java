@@ -1,6 +1,7 @@
 package io.primacy.election.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,6 +25,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ZookeeperSettingsTest {
 
@@ -197,6 +200,31 @@ final class ZookeeperSettingsTest {
         "creator",
         "writers",
         "world:anyone");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "auth, app:hidden, primacy.election.zookeeper.auth",
+    "tls-keystore, n1.p12, a client certificate",
+    "client.zookeeper.ssl.keyStore.location, n1.p12, a client certificate"
+  })
+  void aNodeWithALoginMustChooseItsAcl(String setting, String value, String login) {
+    ClientSetup undecided = ClientSetup.of(context("a:1", "tls", "true", setting, value));
+
+    assertThat(assertThrows(BackendException.class, () -> NewZnodeAcl.requireChoice(undecided)))
+        .hasMessageContainingAll(login, "acl = creator", "acl = open")
+        .hasMessageNotContaining("hidden");
+    for (String acl : List.of("open", "creator")) {
+      NewZnodeAcl.requireChoice(
+          ClientSetup.of(context("a:1", "tls", "true", setting, value, "acl", acl)));
+    }
+  }
+
+  @Test
+  void tlsWithoutACertificateIsNoLogin() {
+    ClientSetup setup = ClientSetup.of(context("a:1", "tls", "true", "tls-truststore", "ca.p12"));
+
+    assertDoesNotThrow(() -> NewZnodeAcl.requireChoice(setup));
   }
 
   @Test
