@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.DevelopmentVoters;
 import io.primacy.election.raft.AddressConflict.Answer;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.TimeSource;
@@ -62,7 +63,7 @@ final class AddressTracker {
   OwnAddress update() throws UnknownHostException {
     OwnAddress resolved = stack.ownAddress(current);
     if (!current.equals(Optional.of(resolved))) {
-      requireTls(resolved.listening());
+      requireMayListenAt(resolved.listening());
       listenForClients.accept(resolved.listening());
       current = Optional.of(resolved);
       if (OwnAddress.isMachineName(stack.self().host())) {
@@ -174,7 +175,9 @@ final class AddressTracker {
     return Network.SYSTEM.isLocal(address.advertised());
   }
 
-  private void requireTls(InetAddress listening) {
+  /** Refuses an address that other machines can reach, unless the voter is fit for that. */
+  void requireMayListenAt(InetAddress listening) {
+    DevelopmentVoters.requireLoopback(stack.self().id(), listening);
     if (probe.tls().isEmpty()
         && !listening.isLoopbackAddress()
         && !stack.settings().get(VoterSettings.INSECURE)) {

@@ -17,12 +17,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Delays the shutdown of a voter that founded the cluster until the voters that started late have
- * caught up. Thread-safe.
+ * Delays the shutdown of a voter that founded the cluster until the other voters have caught up.
+ * Thread-safe.
  *
- * <p>A voter that missed the founding looks like one that has lost its log, so it gets its {@link
- * Admission} only while enough other voters are running to form a majority. If a founder closed
- * before then, the remaining voters could not elect a Raft leader.
+ * <p>A voter that has voted in the founding, but is late in storing the first entries, looks like
+ * one that has lost its log. So it gets its {@link Admission} only while enough other voters are
+ * running to form a majority. If a founder closed before then, the remaining voters could not elect
+ * a Raft leader.
  */
 final class LateVoters {
 

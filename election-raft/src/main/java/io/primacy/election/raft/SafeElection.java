@@ -43,9 +43,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). But suppose that only
  * B and C have entry 41, C is down, and B restarts with an empty disk. A and B are a majority, and
  * neither has the entry. So until B has caught up and is {@linkplain Admission admitted}, it sends
- * its vote for term 9 with the term -9. Such a vote does not count, and the election waits for C.
- * The exception is a majority of such votes, as at a cluster's first start. B also ignores all
- * leaders until its {@link TermSurvey} is complete.
+ * its vote for term 9 with the term -9. Such a vote does not count, and the election waits for C. B
+ * also ignores all leaders until its {@link TermSurvey} is complete.
+ *
+ * <p>At a cluster's first start, all votes are of that kind; {@link Founding} says when they count.
  *
  * <p>Further fixes include:
  *
@@ -70,8 +71,8 @@ final class SafeElection extends ELECTION2 {
   private final Admission admission;
   private final TermSurvey termSurvey = new TermSurvey();
   private final Duration leaderlessTimeout;
-  // The votes with a negative term in the round unadmittedVotesTerm. Guarded by the vote lock.
-  private final Map<Address, VoteResponse> unadmittedVotes = new HashMap<>();
+  // All votes in the term roundTerm, whether they count or not. Guarded by the vote lock.
+  private final Map<Address, VoteResponse> roundVotes = new HashMap<>();
   // The voters that have answered a pre-vote since the last tick.
   private final Set<Address> preVoters = ConcurrentHashMap.newKeySet();
   private final Object viewLock = new Object(); // Held while a new view is handled.
@@ -82,7 +83,7 @@ final class SafeElection extends ELECTION2 {
   // The last round that had a late vote or was abandoned. Guarded by the vote lock.
   private long lastLateVoteTerm;
   private volatile long firstVoteTimeout;
-  private long unadmittedVotesTerm; // Guarded by the vote lock.
+  private long roundTerm; // Guarded by the vote lock.
   // When the leaderless timeout began. It restarts while a leader exists or none can be elected.
   private volatile long lastLeaderNanos = System.nanoTime();
 
@@ -333,6 +334,10 @@ final class SafeElection extends ELECTION2 {
         safeRaft.setLeaderAndTerm(null);
       } else {
         super.handleView(next);
+        if (!admission.isAdmitted() && next.size() >= safeRaft.members().size()) {
+          // A round that began without the last voter cannot found a cluster. Begin the next now.
+          getVotes().reset();
+        }
       }
     }
     askForTerms();
@@ -461,42 +466,37 @@ final class SafeElection extends ELECTION2 {
       waitLongerForVotes(term);
       return;
     }
-    if (vote.currTerm() > 0) { // The voter is admitted.
+    if (term != roundTerm) {
+      roundTerm = term;
+      roundVotes.clear();
+    }
+    roundVotes.put(voter, vote);
+    if (Founding.isAdmitted(vote)) {
       getVotes().add(voter, vote);
-      return;
     }
-    if (term != unadmittedVotesTerm) {
-      unadmittedVotesTerm = term;
-      unadmittedVotes.clear();
-    }
-    unadmittedVotes.put(voter, vote);
-    if (unadmittedVotes.size() >= safeRaft.majority()) {
-      unadmittedVotes.forEach(getVotes()::add);
+    if (Founding.countsAllVotes(roundVotes.values(), safeRaft.members().size())) {
+      roundVotes.forEach(getVotes()::add);
     }
   }
 
-  /* Returns null if nobody is elected; the library then begins another round. */
+  /*
+   * The library compares only the logs of voters that are still in the view. Unless those are a
+   * majority by themselves, the best of them may lack committed entries (§5.4.1). If votes of
+   * unadmitted voters count, any one voter may have the only log, so all must be present. A
+   * duplicate may have arrived during the election, and would give its voter a second vote (§5.2).
+   *
+   * Returns null if nobody is elected; the library then begins another round.
+   */
   @Override
   protected @Nullable Address determineLeader() {
-    int unadmittedCount;
-    synchronized (safeRaft.voteLock()) {
-      unadmittedCount = unadmittedVotesTerm == safeRaft.currentTerm() ? unadmittedVotes.size() : 0;
-    }
-    if (unadmittedCount >= safeRaft.majority()
-        && getVotes().numberOfValidResponses() > unadmittedCount) {
-      LOG.log(
-          Level.WARNING,
-          "Most voters have started with empty directories, and the cluster continues with the log that"
-              + " is left. If that voter was behind, the latest tokens and job records are gone; see"
-              + " docs/operate/runbooks.md#the-store-is-lost");
-    }
-    // The library compares only the logs of voters that are still in the view. Unless those are a
-    // majority by themselves, the best of them may lack committed entries (§5.4.1). A duplicate may
-    // have arrived during the election, and would give its voter a second vote (§5.2).
     synchronized (viewLock) {
+      // Votes still arrive. In this order, no unadmitted vote is present without being noticed.
       long present = getVotes().getValidResults().stream().filter(view::containsMember).count();
-      boolean hasMajority = present >= safeRaft.majority() && !safeRaft.hasDuplicates(view);
-      return hasMajority ? super.determineLeader() : null;
+      boolean areAdmitted =
+          getVotes().getResults().values().stream()
+              .allMatch(vote -> vote == null || Founding.isAdmitted(vote));
+      int needed = areAdmitted ? safeRaft.majority() : safeRaft.members().size();
+      return present >= needed && !safeRaft.hasDuplicates(view) ? super.determineLeader() : null;
     }
   }
 

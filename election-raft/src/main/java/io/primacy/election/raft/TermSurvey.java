@@ -11,9 +11,8 @@ import java.util.Set;
  * give a deposed leader a majority again. It therefore first asks the other voters for their terms,
  * until so many have responded that every earlier majority includes one of them.
  *
- * <p>If a bare majority starts a new cluster, there are too few voters to ask. So a
- * <em>founder</em>, which has voted in the term of a leader that has not committed anything yet,
- * may follow at once.
+ * <p>A <em>founder</em> has voted in the term of a leader that has not committed anything yet. It
+ * may follow at once, because every voter has taken part in that election.
  */
 final class TermSurvey {
 

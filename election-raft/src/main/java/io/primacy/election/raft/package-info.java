@@ -7,7 +7,8 @@
  * <ul>
  *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code InFlightEntries}, {@code
  *       NoDuplicates}
- *   <li>Voters that have lost their log: {@code Admission}, {@code TermSurvey}, {@code LateVoters}
+ *   <li>Voters that have lost their log: {@code Admission}, {@code Founding}, {@code TermSurvey},
+ *       {@code LateVoters}
  *   <li>Logs of another cluster: {@code ClusterId}, {@code LogOrigin}, {@code ClusterFilter},
  *       {@code ForeignVoters}
  *   <li>Connections between voters: {@code Stack}, {@code ParallelTcp}, {@code PlainMessages},

@@ -120,7 +120,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       BackendException refused =
           (BackendException)
               assertThrows(RuntimeException.class, () -> TestVoters.read(alone, "x")).getCause();
-      assertThat(refused.getMessage()).contains("A majority");
+      assertThat(refused.getMessage()).contains("start n2 and w,");
     }
   }
 

@@ -11,6 +11,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,45 @@ final class LostLogTest {
       assertEquals(
           acknowledged,
           TestVoters.read(voters.voter("w"), "x").map(StoredRecord::version).orElseThrow());
+    }
+  }
+
+  @Test
+  void twoEmptyVotersElectNobodyWithOrWithoutTheThird() throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+      voters.awaitLeader();
+      long version = TestVoters.commit(voters.voter("w"), "x", 0, "before");
+      voters.stop("w");
+      TestVoters.commit(voters.voter("n1"), "x", version, "without w");
+      voters.ids().forEach(voters::stop);
+      for (String id : List.of("n1", "n2")) {
+        TestVoters.delete(voters.directory(id));
+        voters.start(id);
+      }
+
+      requireN1Waits(voters, "start w,");
+      voters.start("w");
+      requireN1Waits(voters, "too many voters have lost their logs");
+
+      // The manual's steps for an operator who accepts the loss.
+      voters.ids().forEach(voters::stop);
+      TestVoters.delete(voters.directory("n1").resolve("log"));
+      TestVoters.copy(voters.directory("w").resolve("log"), voters.directory("n1").resolve("log"));
+      voters.startAll();
+      assertEquals(version, TestVoters.readAtLast(voters.voter("n2"), "x").version());
+    }
+  }
+
+  private static void requireN1Waits(TestVoters voters, String advice) {
+    Voter n1 = (Voter) voters.voter("n1").store();
+    await(advice)
+        .failFast("n1 serves", n1::isOpen)
+        .until(() -> n1.whyNotServing().contains(advice));
+    for (int round = 0; round < 4; round++) {
+      long term = voters.raft("n1").currentTerm();
+      await("another round of votes")
+          .failFast("n1 serves", n1::isOpen)
+          .until(() -> voters.raft("n1").currentTerm() > term);
     }
   }
 

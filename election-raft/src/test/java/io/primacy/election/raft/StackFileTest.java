@@ -78,30 +78,68 @@ final class StackFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"TCP, true, 0", "TCP_NIO2, true, 1", "TCP_NIO2, false, 0"})
-  void aTransportThatIgnoresTheTlsSettingsIsReported(String transport, boolean tls, int warnings)
-      throws Exception {
+  @CsvSource({"TCP, true, false, 0", "TCP_NIO2, true, true, 1", "TCP_NIO2, false, false, 0"})
+  void aTransportStartsIfItUsesTlsOrNeedNot(
+      String transport, boolean tls, boolean insecure, int warnings) throws Exception {
     try (LogCapture log = LogCapture.of(Level.WARNING, Stack.class);
-        TestVoters voters = TestVoters.of("n1")) {
+        TestVoters voters = TestVoters.of("n1").with("insecure", String.valueOf(insecure))) {
       if (tls) {
-        Certificates certificates = new Certificates(directory);
-        voters
-            .with("tls-keystore", certificates.selfSigned("n1", "OU=primacy-voter").toString())
-            .with("tls-keystore-password", Certificates.PASSWORD)
-            .with("tls-truststore", certificates.trustStore("trusted", "n1").toString())
-            .with("tls-truststore-password", Certificates.PASSWORD);
+        useTls(voters);
       }
-      String stack =
-          GOOD.replace("<TCP ", "<" + transport + " ")
-              .replace("${port}", String.valueOf(voters.port("n1")))
-              .replace("${hosts}", "127.0.0.1[" + voters.port("n1") + "]");
-      voters.with("config-file", write(stack).toString()).start("n1");
+      useTransport(voters, transport).start("n1");
       voters.awaitLeader();
 
       assertThat(log.messages())
           .hasSize(warnings)
           .allSatisfy(message -> assertThat(message).contains("without TLS", transport));
     }
+  }
+
+  @Test
+  void aTransportThatIgnoresTheTlsSettingsIsRefused() throws Exception {
+    try (TestVoters voters = TestVoters.of("n1")) {
+      useTls(voters);
+      useTransport(voters, "TCP_NIO2");
+
+      assertThat(assertThrows(BackendException.class, () -> voters.start("n1")))
+          .hasMessageContainingAll("without TLS", "TCP_NIO2", "raft.insecure = true");
+    }
+  }
+
+  /* The address is reserved for documentation, and the voter refuses it before it opens a port. */
+  @Test
+  void aStackCannotExposeAVoterWithoutTls() throws Exception {
+    try (TestVoters voters = TestVoters.of("n1")) {
+      RaftBackend voter =
+          voters.startWith(
+              "n1",
+              stack -> { // As bind_addr does, which JGroups accepts only for a local address.
+                ((TP) stack.getFirst()).setBindAddress(InetAddress.ofLiteral("192.0.2.1"));
+                return stack;
+              });
+
+      await()
+          .untilAsserted(() ->
+              assertThat(voter.store().describeVoters())
+                  .contains("must not listen at 192.0.2.1 without TLS"));
+    }
+  }
+
+  private void useTls(TestVoters voters) throws Exception {
+    Certificates certificates = new Certificates(directory);
+    voters
+        .with("tls-keystore", certificates.selfSigned("n1", "OU=primacy-voter").toString())
+        .with("tls-keystore-password", Certificates.PASSWORD)
+        .with("tls-truststore", certificates.trustStore("trusted", "n1").toString())
+        .with("tls-truststore-password", Certificates.PASSWORD);
+  }
+
+  private TestVoters useTransport(TestVoters voters, String transport) throws Exception {
+    String stack =
+        GOOD.replace("<TCP ", "<" + transport + " ")
+            .replace("${port}", String.valueOf(voters.port("n1")))
+            .replace("${hosts}", "127.0.0.1[" + voters.port("n1") + "]");
+    return voters.with("config-file", write(stack).toString());
   }
 
   @Test

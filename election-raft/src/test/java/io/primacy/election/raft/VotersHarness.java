@@ -41,7 +41,9 @@ final class VotersHarness implements BackendHarness {
 
   VotersHarness() throws IOException {
     this.voters = TestVoters.of("s1", "s2", "s3", "s4", "a", "b", "c");
-    STANDING.forEach(voters::start);
+    voters.startAll(); // A new cluster needs all its voters.
+    voters.awaitLeader();
+    List.of("a", "b", "c").forEach(voters::stop);
     voters.awaitLeader();
     this.remote =
         NodeNetwork.to(

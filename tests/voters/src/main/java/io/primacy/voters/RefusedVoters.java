@@ -93,6 +93,21 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
     }
   }
 
+  /* The address is reserved for documentation, and the voter refuses it before it opens a port. */
+  @Test
+  public void onWindowsAVoterListensOnlyOnLoopback() throws IOException {
+    Map<String, String> exposed = settings("bind", "192.0.2.1");
+    exposed.put("insecure", "true");
+    String system = System.setProperty("os.name", "Windows 11");
+    try {
+      requireRefusal("n1", exposed, "must not listen at 192.0.2.1 on Windows", "Linux");
+
+      open("n1", settings("bind", "127.0.0.1")).close();
+    } finally {
+      System.setProperty("os.name", system);
+    }
+  }
+
   @Test
   public void anUnwritableDirectoryIsRefused() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));

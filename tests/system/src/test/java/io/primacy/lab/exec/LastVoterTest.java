@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three Raft voters run a program under {@code exec}. Their lease outlasts the test. */
+/** Raft voters run a program under {@code exec}. Their lease outlasts the test. */
 @NeedsLinux("/proc and control groups")
 @Tag("soak")
 class LastVoterTest {
@@ -34,8 +34,10 @@ class LastVoterTest {
     Files.writeString(directory.resolve("program.sh"), PROGRAM);
     Path note = directory.resolve("n1/ended-run");
     try (SupervisedNode last = start("n1")) {
-      try (SupervisedNode other = start("n2")) {
+      try (SupervisedNode other = start("n2");
+          SupervisedNode third = start("w")) {
         last.awaitStart(0, "program-ready");
+        third.awaitStart(0, "candidate");
         other.awaitStart(0, "candidate");
       }
       last.signal("TERM");

@@ -32,8 +32,8 @@ class TwoNodesAndWitnessTest {
   void oneNodeLeadsAfterTheLossOfAnyProcess() throws Exception {
     try (EmbeddedCluster cluster = new EmbeddedCluster(directory, EmbeddedStore.Provider.RAFT)) {
       cluster.shortenLease("n1"); // It leads first, and only its lease has to expire.
-      cluster.start(EmbeddedCluster.WITNESS);
-      cluster.start("n1");
+      cluster.startAll();
+      cluster.stop("n2");
       assertEquals("n1", cluster.awaitLeader());
       restart(cluster, "n2");
       cluster.awaitReady(EmbeddedCluster.WITNESS);

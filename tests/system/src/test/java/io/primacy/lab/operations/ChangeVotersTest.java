@@ -143,7 +143,10 @@ class ChangeVotersTest {
   void threeVotersBecomeFive() throws Exception {
     Operator operator = Operator.start(cluster);
     Group five = new Group("n1", "n2", "w1", "w2", "w3");
-    start(five, List.of("w1", "w2", "w3"));
+    for (String witness : List.of("w1", "w2", "w3")) {
+      five.configure(witness);
+      launch(witness); // It is not ready until both nodes have joined.
+    }
     for (String node : List.of(standby(), leader())) {
       five.configure(node);
       three.addAsMoveFrom(node);

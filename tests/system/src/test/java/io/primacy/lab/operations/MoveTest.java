@@ -96,6 +96,26 @@ class MoveTest {
 
   @Test
   @Tag("soak")
+  void theOldStoreServesUntilTheLastVoterOfRaftStarts() throws Exception {
+    ClusterStore from = start("zookeeper");
+    ClusterMove move = new ClusterMove(cluster, from, startStore("raft"), TIMING, elections, LIMIT);
+    ClusterProcess standby = standbyFirst().get(0);
+    ClusterProcess leader = standbyFirst().get(1);
+    move.restartWithBothStores(List.of(standby));
+
+    leader.terminate(LIMIT);
+
+    timeline.awaitAppends(
+        timeline.size(), "the standby leads", LIMIT, e -> e.node().equals(standby.name()), APPENDS);
+    move.restartWithBothStores(List.of(leader));
+    awaitBothReady();
+    assertThat(run("move", "--yes")).contains("Moved.");
+    finish(move);
+    requireSoundLedger();
+  }
+
+  @Test
+  @Tag("soak")
   void aThousandElectionsMoveWithTheirLeaders() throws Exception {
     elections = MANY_ELECTIONS;
 
@@ -204,11 +224,15 @@ class MoveTest {
         new ClusterMove(cluster, from, startStore(provider), TIMING, elections, LIMIT);
     move.restartWithBothStores(standbyFirst());
     awaitAppends();
+    awaitBothReady();
+    return move;
+  }
+
+  private void awaitBothReady() {
     await("both nodes are ready")
         .atMost(LIMIT)
         .ignoreExceptions()
         .until(() -> status().path("move").path("ready").size() == 2);
-    return move;
   }
 
   private void finish(ClusterMove move) throws Exception {

@@ -71,7 +71,7 @@ class RepairCommandTest {
       config = file.toString();
       Path other = directory.resolve("n2.conf");
       Files.writeString(other, LedgerNode.config(store, "n2", TIMING, ""));
-      // The first start of Atomix voters needs all of them.
+      // The first start of embedded voters needs all of them.
       try (Elections n1 = Elections.open(NodeConfig.read(file).elections());
           Elections n2 = Elections.open(NodeConfig.read(other).elections())) {
         assertThat(n2.election("ledger").leadership()).isEmpty();

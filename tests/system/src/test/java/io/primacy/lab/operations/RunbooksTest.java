@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -317,22 +318,23 @@ class RunbooksTest {
     String members =
         "n1=127.0.0.1:%d,n2=127.0.0.1:%d,w=127.0.0.1:%d"
             .formatted(ports.get(0), ports.get(1), ports.get(2));
-    for (String node : List.of("n1", "n2", "w")) {
-      configure(
-          node,
-          "provider = raft, raft { members = \""
-              + members
-              + "\", log-dir = "
-              + root.resolve(node)
-              + " }",
-          node.equals("w") ? "" : "elections = [ { name = ledger } ]");
-    }
+    UnaryOperator<String> store =
+        node ->
+            "provider = raft, raft { members = \"%s\", log-dir = %s }"
+                .formatted(members, root.resolve(node));
+    String elections = "elections = [ { name = ledger } ]";
+    configure("n1", store.apply("n1"), elections);
+    configure("n2", store.apply("n2"), ""); // It only votes at first, so that n1 leads.
+    configure("w", store.apply("w"), "");
     execute(
         """
         primacy witness --config w.conf >../../log/w 2>&1 & echo $! >../../run/w
+        primacy witness --config n2.conf >../../log/founder 2>&1 & echo $! >../../run/n2
         systemctl start primacy@n1
         """);
     awaitText("n1", "leads ledger");
+    execute("kill -9 $(cat ../../run/n2) && rm ../../run/n2");
+    configure("n2", store.apply("n2"), elections);
     execute("systemctl start primacy@n2");
     awaitCandidates(2);
 

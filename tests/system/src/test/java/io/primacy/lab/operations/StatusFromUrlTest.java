@@ -72,7 +72,7 @@ class StatusFromUrlTest {
         assertThat(empty.err()).as(empty::toString).contains("contains no elections");
       }
 
-      // Atomix needs all voters for its first start.
+      // An embedded store needs all voters for its first start.
       try (Elections n1 = open(store, "n1");
           Elections n2 = open(store, "n2")) {
         n1.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());

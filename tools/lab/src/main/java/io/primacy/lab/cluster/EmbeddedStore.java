@@ -136,7 +136,8 @@ public final class EmbeddedStore implements ClusterStore {
   }
 
   /*
-   * The witness cannot serve until a node is running, because one voter is not a majority.
+   * The witness cannot serve until both nodes are running, because a new cluster needs all its
+   * voters.
    */
   @Override
   public void start(Cluster cluster, Timing timing, Duration limit) throws InterruptedException {
