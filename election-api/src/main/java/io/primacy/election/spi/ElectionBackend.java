@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * <p>All methods can be called on any thread, return at once, and do not throw when the store
  * fails. Every stage completes within the context's {@linkplain BackendContext#callTimeout() call
  * timeout} even if the store never answers. Stages can complete on any thread; the caller does not
- * block that thread.
+ * block that thread. A backend must accept at least 1,000 open calls without making a caller wait.
  *
  * <p>A backend must guarantee the following. {@code docs/vendors/spec.md} contains the complete
  * rules, and the compatibility kit tests them.
@@ -29,7 +29,11 @@ import java.util.concurrent.CompletionStage;
  * <ul>
  *   <li>writes to one key are linearizable and conditional on the version;
  *   <li>versions of a key only increase. This also holds across a restart of all servers, or a
- *       deletion by an operator, if the provider declares the {@link Capability};
+ *       deletion by an operator, if the provider declares the {@link Capability}. They should stay
+ *       below 2<sup>53</sup>, because fencing tokens exceed them and pass through JSON;
+ *   <li>versions do not come from a client's clock, or from a server's clock that can go back. A
+ *       hybrid logical clock of the store is fine, if the kit's harness declares {@code
+ *       hasHybridClock()};
  *   <li>a read can return an old record, but never one that is older than an earlier answer of the
  *       same backend instance to a read or a write;
  *   <li>a record exists until it is replaced, even after its writer has exited;
@@ -54,7 +58,8 @@ public interface ElectionBackend extends AutoCloseable {
   CompletionStage<Optional<StoredRecord>> read(RecordKey key);
 
   /**
-   * Writes a record if it has the expected version.
+   * Writes a record if it has the expected version. The record gets a higher version even if the
+   * value is unchanged, because nodes rewrite a record to shut out a write that is still under way.
    *
    * @param expectedVersion the version that the record must have; 0 if it must not exist. Nodes
    *     also pass 2<sup>62</sup>, which no record has, to get the current record from the conflict
@@ -78,6 +83,9 @@ public interface ElectionBackend extends AutoCloseable {
    * connection to the store was interrupted in between. The hint contains the new version, or a
    * later one, or none. A read that starts after the last hint for a change returns this change or
    * a later one. A hint can also arrive without a change, or before the change can be read.
+   *
+   * <p>Writes to different records can commit out of the order of their versions. So a poll for
+   * versions above the highest that it has seen misses changes.
    */
   Registration watch(RecordKey key, Hint hint);
 
@@ -85,6 +93,10 @@ public interface ElectionBackend extends AutoCloseable {
    * Returns problems with the configuration of the store that do not stop it from working: records
    * that every client can write, a certificate that expires soon, acknowledged writes that a server
    * can lose. Each message states what was found and what to do. Fails as {@link #read} does.
+   *
+   * <p>Begin a message with {@code "Unsafe: "} if the setup allows two leaders or a lost write, or
+   * gives strangers access although no setting accepts that. {@code doctor} then fails. It reports
+   * all other messages as notes.
    *
    * <p>A node calls this method when its first session is open, and then once a day. It logs the
    * messages that the previous answer did not contain. The {@code doctor} command reports all of
@@ -169,6 +181,9 @@ public interface ElectionBackend extends AutoCloseable {
   /**
    * Ends all calls, threads, connections and watches of this backend within the call timeout.
    * Pending and future calls complete as unknown or fail. Idempotent.
+   *
+   * <p>This also holds during an outage, and includes attempts to reconnect. Other backends keep
+   * working, even those of the same node, which may use several namespaces.
    */
   @Override
   void close();

@@ -114,7 +114,8 @@ final class TckExtension
 
   private static final String ELECTION_RULE_ADVICE =
       "whether all store rules pass, and whether the store responds within a quarter of the lease of"
-          + " the harness. If both are true, report this failure with its history to Primacy.";
+          + " the harness. Then look for calls without an answer below: does one backend affect another,"
+          + " as with a shared client? If not, report this failure with its history to Primacy.";
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {

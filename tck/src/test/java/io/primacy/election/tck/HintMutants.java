@@ -75,6 +75,100 @@ final class HintMutants {
     };
   }
 
+  /*
+   * A write draws its number when it begins, and a poll asks for higher numbers than it has seen. So
+   * it misses a write that commits after one with a higher number.
+   */
+  private static Mutant pollingWithACursor() {
+    return new Mutant(
+        "skips changes that commit out of order",
+        time -> {
+          AtomicInteger sequence = new AtomicInteger();
+          Map<List<Object>, Integer> numbers = new HashMap<>();
+          return new StoreMutantHarness(time, (b, c, h) -> new Polling(b, c, sequence, numbers));
+        });
+  }
+
+  private static final class Polling extends MutantBackend {
+    private static final Duration INTERVAL = Duration.ofMillis(50);
+
+    private final AtomicInteger sequence;
+    private final Map<List<Object>, Integer> numbers; // By namespace, key and version.
+    private final EventLoop loop = context.environment().newLoop("poll");
+    private final List<Change> changes = new ArrayList<>();
+    private int cursor;
+
+    private record Change(List<Object> id, Runnable hint) {}
+
+    Polling(
+        ElectionBackend right,
+        BackendContext context,
+        AtomicInteger sequence,
+        Map<List<Object>, Integer> numbers) {
+      super(right, context);
+      this.sequence = sequence;
+      this.numbers = numbers;
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
+      int number = sequence.incrementAndGet();
+      return writeAndTell(
+          k,
+          e,
+          v,
+          outcome -> {
+            if (outcome instanceof WriteOutcome.Committed committed) {
+              numbers.put(List.of(context.namespace(), k, committed.version()), number);
+            }
+            return outcome;
+          });
+    }
+
+    @Override
+    public Registration watch(RecordKey k, Hint hint) {
+      AtomicBoolean isOpen = new AtomicBoolean(true);
+      Registration watch =
+          right.watch(
+              k,
+              version -> {
+                if (changes.isEmpty()) {
+                  loop.schedule(INTERVAL, this::poll);
+                }
+                Runnable tell =
+                    () -> {
+                      if (isOpen.get()) {
+                        hint.mayHaveChanged(version);
+                      }
+                    };
+                changes.add(new Change(List.of(context.namespace(), k, version), tell));
+              });
+      return () -> {
+        isOpen.set(false);
+        watch.close();
+      };
+    }
+
+    private void poll() {
+      int seen = cursor;
+      List<Change> found = List.copyOf(changes);
+      changes.clear();
+      for (Change change : found) {
+        Integer number = numbers.get(change.id());
+        if (number == null || number > seen) {
+          cursor = Math.max(cursor, number == null ? 0 : number);
+          change.hint().run();
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      loop.close();
+      super.close();
+    }
+  }
+
   static List<Mutant> all() {
     return List.of(
         mutant("never sends hints", (b, c, h) -> hinting(b, c, () -> false)),
@@ -135,6 +229,7 @@ final class HintMutants {
               return hinting(b, c, () -> !missed.get());
             }),
         continuingBeforeTheLog(),
+        pollingWithACursor(),
         mutant("sends a hint only for the last of several changes", HintMutants::lastOnly),
         mutant("loses changes while a watch is created", HintMutants::watchingLate),
         mutant("sends hints before reads show the change", HintMutants::early),

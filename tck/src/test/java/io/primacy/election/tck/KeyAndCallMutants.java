@@ -17,9 +17,12 @@ import io.primacy.election.tck.sim.VirtualTime;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -174,16 +177,58 @@ final class KeyAndCallMutants {
                     b.close();
                   }
                 }),
+        sharingOneClient(),
+        mutant(
+            "keeps reconnecting if it closes during an outage",
+            (b, c, h) ->
+                new MutantBackend(b, c) {
+                  private boolean closed;
+
+                  @Override
+                  public void close() {
+                    if (!closed && h.isAway(c.node())) {
+                      leakThread(h);
+                    }
+                    closed = true;
+                    b.close();
+                  }
+                }),
         mutant(
             "leaks a thread",
             (b, c, h) -> {
-              CountDownLatch end = new CountDownLatch(1);
-              h.onClose(end::countDown);
-              Thread thread = new Thread(() -> await(end), "left-behind");
-              thread.setDaemon(true);
-              thread.start();
+              leakThread(h);
               return b;
             }));
+  }
+
+  private static Mutant sharingOneClient() {
+    return new Mutant(
+        "closes all backends of a node with the first",
+        time -> {
+          Map<String, List<ElectionBackend>> byNode = new HashMap<>();
+          return new StoreMutantHarness(
+              time,
+              (b, c, h) -> {
+                List<ElectionBackend> sharing =
+                    byNode.computeIfAbsent(c.node(), node -> new ArrayList<>());
+                sharing.add(b);
+                return new MutantBackend(b, c) {
+                  @Override
+                  public void close() {
+                    byNode.remove(c.node(), sharing);
+                    sharing.forEach(ElectionBackend::close);
+                  }
+                };
+              });
+        });
+  }
+
+  private static void leakThread(StoreMutantHarness h) {
+    CountDownLatch end = new CountDownLatch(1);
+    h.onClose(end::countDown);
+    Thread thread = new Thread(() -> await(end), "left-behind");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   private static void await(CountDownLatch end) {

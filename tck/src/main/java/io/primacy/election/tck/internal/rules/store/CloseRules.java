@@ -4,6 +4,7 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.LeakCheck;
 import io.primacy.election.tck.internal.cluster.TckCluster;
@@ -27,9 +28,12 @@ public class CloseRules {
   @Rule("CLOSE-1")
   final void aBackendCanBeClosedTwice(TckCluster cluster) {
     Client a = cluster.client("a");
+    Client neighbour = cluster.client("a", cluster.namespace("neighbour"), cluster.lease());
 
     a.close();
     a.close();
+
+    neighbour.commitWhenPossible(KEY, 0, "after another backend of this node was closed");
   }
 
   @Rule("CLOSE-2")
@@ -78,16 +82,28 @@ public class CloseRules {
   }
 
   @Rule(value = "CLOSE-5", alone = true)
-  final void closingLeavesNoThreads(TckCluster cluster) {
+  final void closingLeavesNoThreads(TckCluster cluster) throws Exception {
     useAndClose(cluster); // Warm-up: some resources are created once and reused.
     Set<Thread> before = LeakCheck.threads();
 
     for (int i = 0; i < REPETITIONS; i++) {
       useAndClose(cluster);
+      if (cluster.offers(Fault.CUT_OFF_CLIENT)) {
+        closeDuringAnOutage(cluster);
+      }
     }
 
     // A leak would leave at least one thread per repetition.
     LeakCheck.awaitThreadsEnded(cluster, before, REPETITIONS, REPETITIONS);
+  }
+
+  /* After a call has timed out, a client is usually reconnecting in the background. */
+  private static void closeDuringAnOutage(TckCluster cluster) throws Exception {
+    Client b = cluster.client("b", cluster.namespace(), cluster.lease().dividedBy(4));
+    Outage outage = cluster.cutOff("b");
+    cluster.awaitResult("a write without a response", b.sendWrite(KEY, 0, "cut off"));
+    b.close();
+    outage.end();
   }
 
   private static void useAndClose(TckCluster cluster) {

@@ -23,6 +23,7 @@ final class HintReader {
   private long lastHintWithoutVersion = -1; // A time of the history.
   private boolean needsRead;
   private boolean isReading;
+  private boolean followsHints = true;
 
   HintReader(TckCluster cluster, CallHistory history, Client watcher, RecordKey key) {
     this.cluster = cluster;
@@ -32,14 +33,11 @@ final class HintReader {
     this.registration = watcher.backend().watch(key, this::onHint);
   }
 
-  /** Waits for the newest version that any call of the history has shown. */
+  /** Waits until a read after a hint shows the newest version that any call has shown. */
   void awaitNewest(String situation) {
     long expected = history.newestVersion(key);
-    long beforeChange = history.timeBeforeNewest(key);
-    String change = "%s changed to version %d %s".formatted(key, expected, situation);
-    cluster.await(
-        () -> "%s gets a hint that %s. %s".formatted(watcher.name(), change, describeHints()),
-        () -> expected == 0 || hasHint(expected, beforeChange));
+    String change = describeChange(expected, situation);
+    awaitHint(expected, change);
     cluster.await(
         () ->
             "a read that %s starts after a hint shows that %s%s"
@@ -48,6 +46,32 @@ final class HintReader {
           readIfNeeded(); // Repeats a read that has failed.
           return version() >= expected;
         });
+  }
+
+  /** Waits for a hint about the newest version that any call has shown. */
+  void awaitHint(String situation) {
+    long expected = history.newestVersion(key);
+    awaitHint(expected, describeChange(expected, situation));
+  }
+
+  private void awaitHint(long expected, String change) {
+    long beforeChange = history.timeBeforeNewest(key);
+    cluster.await(
+        () -> "%s gets a hint that %s. %s".formatted(watcher.name(), change, describeHints()),
+        () -> expected == 0 || hasHint(expected, beforeChange));
+  }
+
+  private String describeChange(long version, String situation) {
+    return "%s changed to version %d %s".formatted(key, version, situation);
+  }
+
+  /**
+   * Forgets the hints without a version, and stops reading. A store may answer each change with a
+   * hint for every watch, which over a thousand changes would cause a million reads.
+   */
+  synchronized void onlyNoteNewHints() {
+    lastHintWithoutVersion = -1;
+    followsHints = false;
   }
 
   void close() {
@@ -83,7 +107,7 @@ final class HintReader {
   /* Only one read is open at a time, because a store may send any number of hints. */
   private void readIfNeeded() {
     synchronized (this) {
-      if (!needsRead || isReading) {
+      if (!needsRead || isReading || !followsHints) {
         return;
       }
       needsRead = false;

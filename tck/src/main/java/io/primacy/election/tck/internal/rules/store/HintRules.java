@@ -12,6 +12,7 @@ import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,8 @@ public class HintRules {
   private static final int CONCURRENT_CHANGES = 20;
   private static final int RANDOM_ROUNDS = 10;
   private static final int BURST = 1_000;
+  private static final int OVERLAPPING_ROUNDS = 3;
+  private static final int MAX_OVERLAPPING = 64;
 
   @Rule("HINT-1")
   final void everyChangeByAnotherClientCausesAHint(TckCluster cluster) throws Exception {
@@ -358,7 +361,34 @@ public class HintRules {
             changeAllAndExit(cluster, history, keys);
             readers.forEach(it -> it.awaitNewest("with 999 others, before their writer closed"));
           }
+          List<Client> writers = List.of(cluster.client("a"), cluster.client("c"));
+          for (int round = 0; round < OVERLAPPING_ROUNDS; round++) {
+            readers.forEach(HintReader::onlyNoteNewHints);
+            List<Call> writes = changeAllOverTime(cluster, history, writers, keys);
+            for (int i = 0; i < BURST; i++) {
+              if (writes.get(i).isCommitted()) {
+                readers.get(i).awaitHint("while other records kept changing");
+              }
+            }
+          }
         });
+  }
+
+  /*
+   * Overlapping writes of several clients go on across many polls of a store, and can commit out of
+   * order. Each record changes once, so no later change makes up for a lost hint.
+   */
+  private static List<Call> changeAllOverTime(
+      TckCluster cluster, CallHistory history, List<Client> writers, List<RecordKey> keys) {
+    List<CompletableFuture<Call>> writes = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      writes.add(history.replace(writers.get(i % writers.size()), keys.get(i), WritePurpose.OTHER));
+      cluster.sleep(Duration.ofMillis(i % 2));
+      if (i >= MAX_OVERLAPPING) { // On a slow store, the writes would pile up and time out.
+        cluster.awaitResult("a write", writes.get(i - MAX_OVERLAPPING));
+      }
+    }
+    return writes.stream().map(it -> cluster.awaitResult("a write", it)).toList();
   }
 
   /* Does what a node does when it shuts down, and gives up all its elections. */

@@ -46,8 +46,14 @@ public class VersionRules {
     Client behind = cluster.clientWithClock("b", Duration.ofHours(-1));
 
     long first = a.commit(KEY, 0, "first");
-    long version = a.commit(KEY, first, "second");
-    requireLarger(version, first);
+    long second = a.commit(KEY, first, "second");
+    requireLarger(second, first);
+    long version = a.commit(KEY, second, "second");
+    if (version <= second) {
+      throw new AssertionError(
+          "Expected a version larger than %d, but a write of the same value returned version %d. Nodes rewrite an unchanged record to shut out a late write"
+              .formatted(second, version));
+    }
     boolean areTimestamps = true;
     for (int i = 0; i < WRITES; i++) {
       long next = a.commit(KEY, version, "write " + i);
