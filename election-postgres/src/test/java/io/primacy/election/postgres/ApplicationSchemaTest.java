@@ -112,15 +112,14 @@ final class ApplicationSchemaTest {
       sql(server, "CREATE ROLE south LOGIN SUPERUSER");
       sql(server, "ALTER ROLE north SET search_path = north");
       sql(server, "ALTER DATABASE postgres SET search_path = south");
-      try (Elections north = portal(server, "north");
-          Elections south = portal(server, "south")) {
-        for (Elections node : List.of(north, south)) {
-          await("a report")
-              .until(() -> node.session().detail().contains("is shared by two applications"));
+      try (Elections north = portal(server, "north")) {
+        north.election("ledger").awaitLeadership(Duration.ofMinutes(1));
+        try (Elections south = portal(server, "south")) {
+          await("a report").until(() -> south.session().detail().contains("does not campaign"));
+          String report = south.session().detail();
+          assertThat(report).contains("belongs to \"portal\" (schema \"north\")");
+          assertThat(report).contains("this node to \"portal\" (schema \"south\")");
         }
-        String report = south.session().detail();
-        assertThat(report).contains("belongs to \"portal\" (schema \"north\")");
-        assertThat(report).contains("this node to \"portal\" (schema \"south\")");
       }
     }
   }

@@ -2,15 +2,18 @@ package io.primacy.spring;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.Elections;
+import io.primacy.election.LeaderElection;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.spring.internal.actuator.HealthSummary;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -53,20 +56,41 @@ final class TenantsTest {
             + " primacy.election.postgres.user=elector",
         "spring.datasource.url=URL spring.datasource.hikari.schema=SCHEMA"
       })
-  void theOtherCustomerIsReported(String settings) throws InterruptedException {
+  void theSecondCustomerIsDownUntilTheFirstHasStopped(String settings) throws Exception {
     String name = "spring.application.name=portal" + Integer.toHexString(settings.hashCode()) + " ";
-    try (ConfigurableApplicationContext north = start(name + settings, "north");
-        ConfigurableApplicationContext same = start(name + settings, "north");
-        ConfigurableApplicationContext south = start(name + settings, "south")) {
-      await("a warning").atMost(Duration.ofSeconds(60)).until(() -> warning(south).isPresent());
-      String warning = warning(south).orElseThrow();
-      assertThat(warning).contains("(schema \"north\"), this node to");
-      assertThat(warning).contains("(schema \"south\")");
-      await("a warning of the leader")
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> warning(north).isPresent());
-      assertEquals(Optional.empty(), warning(same).filter(text -> !text.contains("south")));
+    ConfigurableApplicationContext north = start(name + settings, "north");
+    try {
+      north.getBean(LeaderElection.class).awaitLeadership(Duration.ofMinutes(1));
+      try (ConfigurableApplicationContext south = start(name + settings, "south")) {
+        await("DOWN").atMost(Duration.ofSeconds(60)).until(() -> !health(south).up());
+        assertThat(health(south).details().get("problem"))
+            .asString()
+            .contains("(schema \"north\"), this node to", "(schema \"south\")");
+        try (ConfigurableApplicationContext same = start(name + settings, "north")) {
+          await("a standby").until(() -> candidates(north).contains(node(same)));
+          assertThat(candidates(north)).doesNotContain(node(south));
+          assertThat(List.of(health(north), health(same)))
+              .allMatch(each -> each.up() && !each.details().containsKey("warning"));
+        }
+
+        north.close();
+
+        south.getBean(LeaderElection.class).awaitLeadership(Duration.ofMinutes(1));
+        await("UP").until(() -> health(south).up());
+      }
+    } finally {
+      north.close();
     }
+  }
+
+  private static String node(ConfigurableApplicationContext instance) {
+    return instance.getBean(Elections.class).node();
+  }
+
+  private static List<String> candidates(ConfigurableApplicationContext instance) {
+    return instance.getBean(LeaderElection.class).view().orElseThrow().candidates().stream()
+        .map(Candidate::node)
+        .toList();
   }
 
   private static ConfigurableApplicationContext start(String settings, String schema) {
@@ -78,7 +102,7 @@ final class TenantsTest {
         .run();
   }
 
-  private static Optional<String> warning(ConfigurableApplicationContext instance) {
-    return instance.getBean(PrimacyLifecycle.class).status().warning();
+  private static HealthSummary health(ConfigurableApplicationContext instance) {
+    return HealthSummary.of(instance.getBean(PrimacyLifecycle.class).status());
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.core.election;
 
+import io.primacy.election.Application;
 import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.session.Peers;
@@ -36,6 +37,12 @@ public interface NodeScope {
   Session ownSession();
 
   Peers peers();
+
+  /** Returns the application that this node belongs to, if it is known. */
+  Optional<Application> application();
+
+  /** Returns whether an election belongs to a shard of one of this node's groups. */
+  boolean isShard(String election);
 
   OtherApplications otherApplications();
 

@@ -18,12 +18,16 @@ import java.util.function.Supplier;
 /**
  * Reports nodes of other applications in the elections of this node. They share an election by
  * mistake, for example because their names differ only in characters that the name of an election
- * cannot contain. Confined to the event loop, except {@link #report}.
+ * cannot contain. Confined to the event loop, except {@link #report} and {@link #obstacle}.
  */
 public final class OtherApplications {
 
-  /** A node of another application that takes part in an election of this node. */
-  private record Found(String election, String node, Application application) {}
+  /**
+   * A node of another application that takes part in an election of this node.
+   *
+   * @param keepsOut whether this node does not campaign because of it, see {@link FirstCampaign}
+   */
+  private record Found(String election, String node, Application application, boolean keepsOut) {}
 
   private static final Logger LOG = System.getLogger(OtherApplications.class.getName());
 
@@ -36,6 +40,7 @@ public final class OtherApplications {
   private final Map<String, Found> found = new TreeMap<>(); // By election.
   private final Map<Application, Long> reportedAt = new HashMap<>();
   private volatile Optional<String> report = Optional.empty();
+  private volatile Optional<String> obstacle = Optional.empty();
 
   /**
    * @param localApplication the application of this node, if it is known
@@ -56,27 +61,37 @@ public final class OtherApplications {
     return report;
   }
 
+  /** Returns such a message only if the other application keeps this node from campaigning. */
+  public Optional<String> obstacle() {
+    return obstacle;
+  }
+
   /**
    * Compares this application with those of other nodes in an election.
    *
    * @param nodes the nodes that this node watches
+   * @param isKeptOut whether this node does not campaign because of the leader's application
    */
-  void check(String election, Set<String> nodes) {
-    Optional<Found> current = localApplication.get().flatMap(local -> find(local, election, nodes));
+  void check(String election, Set<String> nodes, boolean isKeptOut) {
+    Optional<Found> current =
+        localApplication.get().flatMap(local -> find(local, election, nodes, isKeptOut));
     Optional<Found> before =
         current.isPresent()
             ? Optional.ofNullable(found.put(election, current.get()))
             : Optional.ofNullable(found.remove(election));
     if (!current.equals(before)) {
       report = found.values().stream().findFirst().map(this::message);
+      obstacle = found.values().stream().filter(Found::keepsOut).findFirst().map(this::message);
       log();
     }
   }
 
-  private Optional<Found> find(Application local, String election, Set<String> nodes) {
+  private Optional<Found> find(
+      Application local, String election, Set<String> nodes, boolean isKeptOut) {
     return nodes.stream()
         .sorted()
-        .flatMap(node -> application(node).map(other -> new Found(election, node, other)).stream())
+        .flatMap(node ->
+            application(node).map(other -> new Found(election, node, other, isKeptOut)).stream())
         .filter(other -> local.differsFrom(other.application()))
         .findFirst();
   }
@@ -107,7 +122,9 @@ public final class OtherApplications {
   private String message(Found other) {
     return "Election "
         + other.election()
-        + " is shared by two applications, and only one of them works: node "
+        + " is shared by two applications, "
+        + (other.keepsOut() ? "so this node does not campaign" : "and only one of them works")
+        + ": node "
         + other.node()
         + " belongs to "
         + other.application()
