@@ -59,7 +59,9 @@ public interface Elections extends AutoCloseable {
   /** Opens the elections with custom clocks and threads, for example in virtual time for tests. */
   static Elections open(ElectionsConfig config, Environment environment) {
     Elections elections = io.primacy.election.core.node.Node.open(config, environment);
-    Release.logOnFirstOpen();
+    if (!config.backendContext(environment).clientOnly()) {
+      Release.logOnFirstOpen(() -> io.primacy.election.core.move.StoreDescription.ofNode(config));
+    }
     return elections;
   }
 

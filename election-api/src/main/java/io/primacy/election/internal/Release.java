@@ -7,6 +7,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Tells operators which release of Primacy this is, because all releases have the same Maven
@@ -36,10 +37,15 @@ public final class Release {
     }
   }
 
-  /** Logs the release when a process has opened its first elections. */
-  public static void logOnFirstOpen() {
+  /**
+   * Logs the release when a process has opened its first elections.
+   *
+   * @param node describes the store, the namespace, the node and its lease, without secrets
+   */
+  public static void logOnFirstOpen(Supplier<String> node) {
     if (LOGS_ON_OPEN.getAndSet(false)) {
       log();
+      log(node);
     }
   }
 
@@ -52,11 +58,15 @@ public final class Release {
   }
 
   public static void log() {
+    log(() -> "Starting Primacy " + name());
+  }
+
+  private static void log(Supplier<String> line) {
     // The logger is not a constant, because the commands use this class before they have set the
     // log levels.
     Logger logger = System.getLogger(LOGGER);
     try {
-      logger.log(Level.INFO, "Starting Primacy " + name());
+      logger.log(Level.INFO, line.get());
     } catch (RuntimeException e) {
       Threads.tryToLog(logger, Level.WARNING, "A logger threw an exception", e);
     }

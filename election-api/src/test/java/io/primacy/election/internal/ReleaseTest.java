@@ -23,11 +23,11 @@ final class ReleaseTest {
   void aProcessLogsTheReleaseOnce() {
     try (LogCapture log = LogCapture.of(Level.ALL, Release.LOGGER)) {
       Release.setLogsOnOpen(true);
-      Release.logOnFirstOpen();
-      Release.logOnFirstOpen();
+      Release.logOnFirstOpen(() -> "first");
+      Release.logOnFirstOpen(() -> "second");
 
       assertThat(log.messagesAllAt(Level.INFO))
-          .containsExactly("Starting Primacy " + Release.name());
+          .containsExactly("Starting Primacy " + Release.name(), "first");
     }
   }
 }

@@ -46,7 +46,12 @@ final class ReleaseLineTest {
     Files.writeString(
         directory.resolve("n1.conf"), store + "primacy.elections = [{name = ledger}]");
 
-    assertThat(runUntil(command, awaited))
+    List<String> log = runUntil(command, awaited);
+
+    assertThat(log)
+        .filteredOn(line -> line.contains("primacy.release Store raft ("))
+        .hasSize(command.startsWith("witness") ? 0 : lines);
+    assertThat(log)
         .filteredOn(line -> line.contains(Release.name()))
         .hasSize(lines)
         .allMatch(

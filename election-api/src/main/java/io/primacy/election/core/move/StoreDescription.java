@@ -1,6 +1,7 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.ElectionsConfig;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -10,13 +11,28 @@ import java.util.regex.Pattern;
  * Describes a store for messages. The description is logged, and saved in the other store of a
  * move, so it must not contain secrets.
  */
-final class StoreDescription {
+public final class StoreDescription {
 
   /** Captures only the hosts and the database name, because the rest of a URL can hold secrets. */
   private static final Pattern PLAIN_URL =
       Pattern.compile("[\\w:-]+//([\\w.:,\\[\\]-]+(?:/[\\w.-]*)?)(?:\\?[^@]*)?");
 
   private StoreDescription() {}
+
+  /** Describes where a node holds its elections, so that operators can compare their nodes. */
+  public static String ofNode(ElectionsConfig config) {
+    return "Store %s%s, node %s, lease %s"
+        .formatted(
+            of(config),
+            config.moveFrom().map(old -> ", moving from " + of(old)).orElse(""),
+            config.node() + (config.takesFreeName() ? "-N (the first free number)" : ""),
+            config.shortestLease().map(shortest -> text(shortest) + " to ").orElse("")
+                + text(config.timing().lease()));
+  }
+
+  private static String text(Duration lease) {
+    return lease.toMillisPart() == 0 ? lease.toSeconds() + "s" : lease.toMillis() + "ms";
+  }
 
   static String of(ElectionsConfig config) {
     String servers = String.join(",", new TreeSet<>(config.provider().servers(config.settings())));

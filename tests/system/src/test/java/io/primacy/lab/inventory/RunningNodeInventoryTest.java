@@ -210,6 +210,9 @@ class RunningNodeInventoryTest {
         .forEach(line -> {
           String message =
               line.group(2)
+                  .replaceAll(
+                      "^Store \\w+ \\(.*?\\), node [^,]+, lease .*",
+                      "Store STORE, node NODE, lease LEASE")
                   .replaceAll("\\d[\\d.]*", "N")
                   .replaceAll("/\\w+/\\w+", "/KIND/NAME")
                   .replaceAll("\"(?:[^\"\\\\]|\\\\.)*\"", "\"\"");
