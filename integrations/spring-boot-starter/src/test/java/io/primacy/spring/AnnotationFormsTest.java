@@ -184,5 +184,10 @@ final class AnnotationFormsTest {
         .contains("Move it to the scheduled method");
     assertThat(Instance.refusal(() -> Instance.start(store, "n1", Application.class).close()))
         .contains("${reports.election}");
+    assertThat(
+            Instance.refusal(() ->
+                Instance.start(store, "n1", Application.class, "reports.election=payments\u200b")
+                    .close()))
+        .contains("invisible character U+200B");
   }
 }

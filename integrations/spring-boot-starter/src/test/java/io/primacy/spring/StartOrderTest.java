@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.primacy.election.Elections;
 import io.primacy.election.Leadership;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendContext;
@@ -138,7 +139,7 @@ class StartOrderTest {
   }
 
   @Test
-  void aTrainingRunNeedsNoDatabase() throws Exception {
+  void aTrainingRunOpensNoStore() throws Exception {
     DataSource down =
         new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:" + FreePorts.one() + "/app");
     // Spring reads the property once, so it does not end this process after a first start.
@@ -149,12 +150,17 @@ class StartOrderTest {
       for (ApplicationContextRunner each :
           List.of(
               fenced,
+              fenced.withPropertyValues(
+                  "primacy.election.provider=raft",
+                  "primacy.election.node=${NOT_SET}",
+                  "primacy.elections[0].priority=${NOT_SET}"),
               fenced
                   .withBean(DataSource.class, () -> down)
                   .withBean(JdbcTransactionManager.class, down))) {
         each.run(context -> {
           assertNull(context.getStartupFailure());
           assertEquals(List.of(), context.getBean(PrimacyLifecycle.class).status().names());
+          assertEquals("training", context.getBean(Elections.class).config().provider().name());
         });
       }
     } finally {

@@ -148,9 +148,8 @@ class WebAndWorkerTest {
           List.of("other"), view.candidates().stream().map(ElectionView.Candidate::node).toList());
       assertThrows(NotLeadingException.class, web.bean(Reports.class)::write);
     }
-    assertEquals(
-        "primacy.candidate = 'never': write true or false.",
-        Instance.refusal(() -> start("web", "none", "primacy.candidate=never")));
+    assertThat(Instance.refusal(() -> start("web", "none", "primacy.candidate=never")))
+        .startsWith("primacy.candidate = 'never': write true or false.\n    Origin: ");
   }
 
   private Instance start(String name, String profiles, String... settings) {

@@ -1,5 +1,6 @@
 package io.primacy.spring.internal.annotations;
 
+import io.primacy.election.internal.ValueChecks;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.StartupException;
@@ -8,6 +9,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Pointcut;
@@ -147,8 +149,9 @@ public final class LeaderOnlyAnnotations {
 
   private static String resolvePlaceholders(
       String text, Method method, ConfigurableBeanFactory beanFactory) {
+    String name;
     try {
-      return String.valueOf(beanFactory.resolveEmbeddedValue(text));
+      name = String.valueOf(beanFactory.resolveEmbeddedValue(text)).strip();
     } catch (IllegalArgumentException e) {
       throw new StartupException(
           "@LeaderOnly on "
@@ -158,5 +161,11 @@ public final class LeaderOnlyAnnotations {
               + "\", which cannot be resolved. Set the property, or add a default value.",
           e);
     }
+    Optional<String> cure = ValueChecks.problem(name);
+    if (cure.isPresent()) {
+      throw new StartupException(
+          "@LeaderOnly on %s contains \"%s\": %s.".formatted(method, text, cure.get()));
+    }
+    return name;
   }
 }

@@ -4,23 +4,21 @@ import static io.primacy.spring.internal.config.ElectionProperties.lettersAndDig
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.Names;
-import io.primacy.election.internal.TrailingComment;
+import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.spring.internal.StartupException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -29,7 +27,6 @@ import org.springframework.boot.context.properties.bind.PropertySourcesPlacehold
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
@@ -59,17 +56,17 @@ final class CandidacyProperties {
       List.of(NAME, "priority", "eligible", "failback.hold-off", "failback.moves-per-hour");
 
   private final Environment environment;
-  private final List<String> warnings = new ArrayList<>();
 
   /** The settings of each election by its index, merged from the sources read so far. */
-  private final Map<Integer, Map<String, String>> merged = new TreeMap<>();
+  private final Map<Integer, Map<String, Value>> merged = new TreeMap<>();
+
+  /** A setting's text, and its property, which can be a list of several names. */
+  private record Value(String text, Property property) {}
 
   CandidacyProperties(Environment environment) {
     this.environment = environment;
-    Deque<ConfigurationPropertySource> lowestPrecedenceFirst = new ArrayDeque<>();
-    ConfigurationPropertySources.get(environment).forEach(lowestPrecedenceFirst::addFirst);
     try {
-      lowestPrecedenceFirst.forEach(this::overrideWith);
+      Property.sources(environment).reversed().forEach(this::overrideWith);
     } catch (BindException e) {
       throw new StartupException(
           e.getName()
@@ -78,32 +75,43 @@ final class CandidacyProperties {
     }
   }
 
-  /** Returns warnings about values that were probably not parsed as intended. */
-  List<String> warnings() {
-    return warnings;
+  /** Returns whether the only election gets the default name. */
+  boolean lacksNames() {
+    return merged.values().stream().noneMatch(entry -> entry.containsKey(NAME));
   }
 
   /**
    * Returns the candidacies by election, in the order of the list.
    *
    * @param defaultName names the only election, if the properties do not
+   * @throws StartupException with all problems
    */
   Map<String, Candidacy> candidacies(Supplier<String> defaultName) {
+    List<String> problems = new ArrayList<>();
     Map<String, String> flat = new HashMap<>();
+    Map<String, Property> places = new HashMap<>();
     Set<Map<String, String>> seen = new HashSet<>();
     for (int i = 0; i < merged.size(); i++) {
       String prefix = keyOfEntry(i) + ".";
-      Map<String, String> entry = merged.get(i);
+      Map<String, Value> entry = merged.get(i);
       if (entry == null) {
         throw new StartupException(
             keyOfEntry(i)
                 + " is missing. Number the elections from 0 without gaps, and name them all in the same place.");
       }
-      if (seen.add(entry)) { // Duplicate entries are ignored.
-        entry.forEach((setting, value) -> flat.put(prefix + setting, value));
+      Map<String, String> texts = new HashMap<>();
+      entry.forEach((setting, value) -> {
+        Optional<String> problem = problem(prefix + setting, setting, value);
+        problem.ifPresent(problems::add);
+        // A stand-in lets the other settings be checked too.
+        texts.put(setting, problem.isPresent() ? "invalid" + problems.size() : value.text);
+        places.put(prefix + setting, value.property);
+      });
+      if (TrainingRun.isActive()) { // It never campaigns, and may lack a machine's variables.
+        texts.keySet().retainAll(Set.of(NAME));
       }
-      if (entry.containsKey(NAME)) {
-        requireValid(entry.get(NAME));
+      if (seen.add(texts)) { // Duplicate entries are ignored.
+        texts.forEach((setting, text) -> flat.put(prefix + setting, text));
       }
     }
     // The name may be omitted only if there is a single election.
@@ -111,18 +119,34 @@ final class CandidacyProperties {
       flat.computeIfAbsent(keyOfEntry(0) + "." + NAME, absent -> defaultName.get());
     }
     try {
-      return ServiceConfig.parseCandidacies(flat);
+      Map<String, Candidacy> candidacies = ServiceConfig.parseCandidacies(flat);
+      if (problems.isEmpty()) {
+        return candidacies;
+      }
     } catch (ConfigurationException e) {
-      throw new StartupException(String.join("\n", e.problems()), e);
+      for (Problem problem : e.details()) {
+        Property place = places.get(problem.key().replaceFirst("^(?!primacy\\.)", "primacy."));
+        problems.add(place == null ? problem.sentence() : place.withOrigin(problem.sentence()));
+      }
     }
+    throw new StartupException(String.join("\n", problems));
   }
 
-  private static void requireValid(String name) {
-    if (!Names.isValid(name)) {
-      throw new StartupException(
-          "primacy.elections: '%s' cannot name an election: write %s. Write a comma between two names."
-              .formatted(Excerpt.of(name), Names.FORM));
+  private static Optional<String> problem(String key, String setting, Value value) {
+    Optional<String> cure = Optional.empty();
+    if (setting.equals(NAME)) {
+      cure =
+          ValueChecks.problem(DoubtfulValues.asUtf8(value.text))
+              .or(() ->
+                  Optional.of("write " + Names.FORM + ". Write a comma between two names")
+                      .filter(_ -> !Names.isValid(value.text)));
+    } else if (setting.startsWith(ATTRIBUTES) && !TrainingRun.isActive()) {
+      cure = ValueChecks.placeholder(value.text);
     }
+    return cure.map(text ->
+            value.property.withOrigin(
+                "%s = '%s': %s.".formatted(key, Excerpt.of(value.text), text)))
+        .or(() -> setting.equals(NAME) ? value.property.changeByYaml(key) : Optional.empty());
   }
 
   /**
@@ -131,7 +155,7 @@ final class CandidacyProperties {
    * Otherwise the source only overrides settings by index.
    */
   private void overrideWith(ConfigurationPropertySource source) {
-    Map<Integer, Map<String, String>> overrides = read(source);
+    Map<Integer, Map<String, Value>> overrides = read(source);
     if (source.getConfigurationProperty(LIST_KEY) != null
         || overrides.values().stream().anyMatch(entry -> entry.containsKey(NAME))) {
       // Carry the old settings over into the new list, and then drop the old list.
@@ -145,56 +169,51 @@ final class CandidacyProperties {
    * Returns the settings that lower-precedence sources give to the same election. Matches by name
    * rather than by index, because the overriding list can have a different order.
    */
-  private Map<String, String> inheritedSettings(Map<String, String> override) {
+  private Map<String, Value> inheritedSettings(Map<String, Value> override) {
     return merged.values().stream()
-        .filter(entry -> entry.containsKey(NAME) && entry.get(NAME).equals(override.get(NAME)))
+        .filter(entry -> nameOf(entry).isPresent() && nameOf(entry).equals(nameOf(override)))
         .findFirst()
         .orElse(Map.of());
   }
 
+  private static Optional<String> nameOf(Map<String, Value> entry) {
+    return Optional.ofNullable(entry.get(NAME)).map(Value::text);
+  }
+
   /** Returns the settings that one source contains, by the index of their election. */
-  private Map<Integer, Map<String, String>> read(ConfigurationPropertySource source) {
+  private Map<Integer, Map<String, Value>> read(ConfigurationPropertySource source) {
     Binder binder =
         new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
-    Map<Integer, Map<String, String>> found = new TreeMap<>();
+    Map<Integer, Map<String, Value>> found = new TreeMap<>();
     for (ConfigurationPropertyName key : indexedKeys(source)) {
-      // During bind(), this handler saves the text of a value that YAML read as a number or
-      // boolean.
-      YamlNumbers numbers = new YamlNumbers();
+      Property property = Property.in(source, key, environment).orElseThrow();
       String setting = settingName(key);
-      String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");
-      String yamlText = numbers.originalTexts().get(key.toString());
-      TrailingComment.warning(key.toString(), value).ifPresent(warnings::add);
-      if (setting.equals(NAME)) {
-        PropertyWarnings.aboutMisreadNumber(key.toString(), value, yamlText)
-            .ifPresent(warnings::add);
-      } else if (yamlText != null && !setting.equals("eligible")) {
-        // YAML has converted the value, for example 010 to 8, so restore the text as written. The
-        // flag "eligible" keeps YAML's conversion, such as that of "yes" to true.
-        value = yamlText;
-      }
+      // YAML's conversion is undone, for example that of 010 to 8. The flag "eligible" needs it to
+      // read "yes", and a converted name is refused.
+      boolean keepsConversion = setting.equals(NAME) || setting.equals("eligible");
+      String value = (keepsConversion ? property.value() : property.written()).strip();
       // An "attributes:" key with nothing below it arrives as an empty string, and sets nothing.
       if (!(setting.equals(ATTRIBUTES) && value.isEmpty())) {
         getOrCreateEntry(found, Integer.parseInt(key.getElement(INDEX_POSITION, Form.ORIGINAL)))
-            .put(setting, value);
+            .put(setting, new Value(value, property));
       }
     }
-    if (source.getConfigurationProperty(LIST_KEY) != null) {
+    Optional<Property> list = Property.in(source, LIST_KEY, environment);
+    if (list.isPresent()) {
       // As in Spring, a value for the whole list wins over indexed names.
       found.values().forEach(entry -> entry.remove(NAME));
       found.values().removeIf(Map::isEmpty);
       List<String> names = binder.bind(LIST_KEY, Bindable.listOf(String.class)).orElse(List.of());
       for (int i = 0; i < names.size(); i++) {
-        getOrCreateEntry(found, i).put(NAME, names.get(i));
+        getOrCreateEntry(found, i).put(NAME, new Value(names.get(i).strip(), list.get()));
       }
     }
     return found;
   }
 
   private List<ConfigurationPropertyName> indexedKeys(ConfigurationPropertySource source) {
-    if (source instanceof IterableConfigurationPropertySource iterable) {
-      return iterable.stream()
-          .filter(LIST_KEY::isAncestorOf)
+    if (source instanceof IterableConfigurationPropertySource) {
+      return Property.namesBelow(LIST_KEY, source).stream()
           .filter(key -> key.getElement(INDEX_POSITION, Form.ORIGINAL).matches("\\d{1,9}"))
           .toList();
     }
@@ -219,9 +238,8 @@ final class CandidacyProperties {
    */
   private static String settingName(ConfigurationPropertyName key) {
     String written =
-        IntStream.range(INDEX_POSITION + 1, key.getNumberOfElements())
-            .mapToObj(i -> key.getElement(i, Form.ORIGINAL))
-            .collect(Collectors.joining("."));
+        Property.path(key, INDEX_POSITION + 1, Form.ORIGINAL)
+            .replaceFirst("(?i)^attributes\\b", ATTRIBUTES);
     return SETTINGS.stream()
         .filter(declared -> lettersAndDigits(declared).equals(lettersAndDigits(written)))
         .findFirst()
@@ -232,8 +250,8 @@ final class CandidacyProperties {
     return LIST_KEY.append("[" + index + "]");
   }
 
-  private static Map<String, String> getOrCreateEntry(
-      Map<Integer, Map<String, String>> list, int index) {
+  private static Map<String, Value> getOrCreateEntry(
+      Map<Integer, Map<String, Value>> list, int index) {
     return list.computeIfAbsent(index, absent -> new HashMap<>());
   }
 }

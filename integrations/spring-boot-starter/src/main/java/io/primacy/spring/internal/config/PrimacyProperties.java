@@ -1,10 +1,13 @@
 package io.primacy.spring.internal.config;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Names;
+import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.spring.internal.StartupException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -15,6 +18,7 @@ public final class PrimacyProperties {
   public static final String LOCK_REGISTRY = "primacy.lock-registry";
 
   private static final String CANDIDATE = "primacy.candidate";
+  private static final String APPLICATION_NAME = "spring.application.name";
 
   private PrimacyProperties() {}
 
@@ -25,15 +29,17 @@ public final class PrimacyProperties {
 
   /** Returns whether this instance takes part in its elections. */
   public static boolean isCandidate(Environment environment) {
-    return flag(environment, CANDIDATE, /* defaultValue= */ true) && !TrainingRun.isActive();
+    return !TrainingRun.isActive() && flag(environment, CANDIDATE, /* defaultValue= */ true);
   }
 
   private static boolean flag(Environment environment, String key, boolean defaultValue) {
     try {
       return Binder.get(environment).bind(key, Boolean.class).orElse(defaultValue);
     } catch (BindException e) {
-      String value = Excerpt.of(environment.getProperty(key, ""));
-      throw new StartupException(key + " = '" + value + "': write true or false.", e);
+      Property found = Property.find(environment, key).orElseThrow(() -> e);
+      throw new StartupException(
+          found.withOrigin(key + " = '" + Excerpt.of(found.value()) + "': write true or false."),
+          e);
     }
   }
 
@@ -58,11 +64,38 @@ public final class PrimacyProperties {
    * #sanitizedApplicationName sanitized names} are equal.
    */
   static String originalApplicationName(Environment environment) {
-    String name = environment.getProperty("spring.application.name", "");
+    String name = Property.find(environment, APPLICATION_NAME).map(Property::value).orElse("");
     if (name.isBlank()) {
       throw new StartupException(
           "Set spring.application.name. All instances with the same name elect one leader.");
     }
     return name.strip();
+  }
+
+  /**
+   * Returns a problem if the application name is not what its author sees. Sanitizing would hide
+   * that, and put this instance into another namespace or election than its peers.
+   */
+  static Optional<String> problemWithApplicationName(Environment environment) {
+    String name = originalApplicationName(environment);
+    String sanitized = sanitizedApplicationName(environment);
+    Property property = Property.find(environment, APPLICATION_NAME).orElseThrow();
+    String start = APPLICATION_NAME + " = '" + Excerpt.of(name) + "'";
+    return ValueChecks.problem(DoubtfulValues.asUtf8(name))
+        .map(cure ->
+            start
+                + ": "
+                + cure
+                + (Names.isValid(sanitized)
+                    ? ". If instances already run with this name, stop them first, or write "
+                        + sanitized
+                    : "")
+                + ".")
+        .or(() ->
+            // All other illegal characters have been replaced.
+            Optional.of(start + " cannot name an election: begin it with an ASCII letter or digit.")
+                .filter(_ -> !Names.isValid(sanitized.substring(0, 1))))
+        .map(property::withOrigin)
+        .or(() -> property.changeByYaml(APPLICATION_NAME));
   }
 }

@@ -6,6 +6,7 @@ import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.spring.internal.StartupException;
 import java.sql.Connection;
@@ -13,9 +14,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
@@ -27,7 +30,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Chooses the election store: the configured one, or else the application's database, which is
- * recognized by its URL. An application without a data source uses Kubernetes if it runs there.
+ * recognized by its URL. An application without a data source uses Kubernetes if it runs there. If
+ * more than one store qualifies, the application must name one.
  */
 public final class StoreChoice {
 
@@ -137,6 +141,50 @@ public final class StoreChoice {
     }
     return Optional.of(
         providerFor(found, stores).orElseThrow(() -> unsupportedDatabase(found, stores)));
+  }
+
+  /**
+   * Demands the setting {@code provider} unless only the detected store qualifies. Otherwise a new
+   * data source, or a forgotten line, would move some instances to another store, with a leader of
+   * its own.
+   *
+   * @param detected the result of {@link #choose}; empty if that has failed
+   */
+  static void requireNoRival(
+      Map<String, String> settings,
+      Optional<ElectionProvider> detected,
+      boolean inPod,
+      Supplier<List<ElectionProvider>> installed) {
+    if (settings.containsKey("provider") || (settings.isEmpty() && !inPod)) {
+      return;
+    }
+    Map<String, String> reasons = new TreeMap<>(); // Why each store qualifies.
+    for (ElectionProvider store : installed.get()) {
+      settings.keySet().stream()
+          .filter(key -> key.toLowerCase(Locale.ROOT).startsWith(store.name() + "."))
+          // The fence needs this setting even if the elections are elsewhere.
+          .filter(key -> !key.equals("mysql.durability"))
+          // Without a database, the error about that is more helpful.
+          .filter(_ -> detected.isPresent() || !isDatabase(store))
+          .findFirst()
+          .ifPresent(
+              key -> reasons.put(store.name(), PROPERTY_PREFIX + Excerpt.of(key) + " is set"));
+      if (store.name().equals("kubernetes")
+          && inPod
+          && detected.filter(found -> !settings.containsKey(found.name() + ".url")).isPresent()) {
+        reasons.put(store.name(), "the application runs in a pod");
+      }
+    }
+    detected.ifPresent(store -> reasons.putIfAbsent(store.name(), "the application's database"));
+    if (reasons.size() > (detected.isPresent() ? 1 : 0)) {
+      throw new StartupException(
+          "Set primacy.election.provider to "
+              + reasons.entrySet().stream()
+                  .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                  .collect(Collectors.joining(" or "))
+              + ". If instances are running, name the store that they use, or each store has its"
+              + " own leader.");
+    }
   }
 
   /**

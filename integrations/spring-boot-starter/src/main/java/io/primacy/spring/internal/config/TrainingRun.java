@@ -1,5 +1,6 @@
 package io.primacy.spring.internal.config;
 
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend;
@@ -14,8 +15,9 @@ import org.springframework.core.SpringProperties;
 
 /**
  * The store for a training run: a start that only creates the beans and exits, to fill a CDS
- * archive or an AOT cache. That usually happens in a build without a database. This store never
- * answers, so nothing can lead with it.
+ * archive or an AOT cache. That usually happens in a build, which has neither the store nor a
+ * node's name and certificates. An embedded voter would even leave its identity in the image. This
+ * store never answers, so nothing can lead with it.
  */
 public final class TrainingRun implements ElectionProvider {
 
@@ -26,6 +28,11 @@ public final class TrainingRun implements ElectionProvider {
   public static boolean isActive() {
     return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
+  }
+
+  /** Returns the configuration of a training run, for which no property is read. */
+  static ElectionsConfig config() {
+    return ElectionsConfig.builder().application("training").provider(new TrainingRun()).build();
   }
 
   @Override

@@ -5,18 +5,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.BindContext;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginProvider;
 import org.springframework.boot.origin.TextResourceOrigin;
@@ -24,12 +18,9 @@ import org.springframework.boot.origin.TextResourceOrigin;
 /**
  * Recovers the original text of an unquoted YAML value that was not parsed as a string: {@code
  * 00123456} becomes the number 42798, and {@code yes} becomes {@code true}. That would corrupt a
- * password or a name.
- *
- * <p>Pass an instance to Spring's {@code Binder}, and then call {@link #originalTexts}. It rereads
- * each such value from its position in the file.
+ * password or a name. Each such value is read again from its position in the file.
  */
-final class YamlNumbers implements BindHandler {
+final class YamlNumbers {
 
   /*
    * A value's position is that of its anchor or tag, if it has one, as in "&priority 10". Comments
@@ -40,26 +31,14 @@ final class YamlNumbers implements BindHandler {
 
   private static final int MAX_LINES_OF_VALUE = 20;
 
-  private final Map<String, String> originalTexts = new HashMap<>();
+  private YamlNumbers() {}
 
-  @Override
-  public Object onSuccess(
-      ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-    ConfigurationProperty property = context.getConfigurationProperty();
-    if (property != null
-        && result instanceof String text
-        && !(property.getValue() instanceof CharSequence)
-        && fileOrigin(property) instanceof TextResourceOrigin origin) {
-      readOriginalText(origin)
-          .filter(found -> !found.equals(text))
-          .ifPresent(found -> originalTexts.put(name.toString(), found));
-    }
-    return result;
-  }
-
-  /** Returns the original text of each property whose parsed value differs from it. */
-  Map<String, String> originalTexts() {
-    return originalTexts;
+  /** Returns the text in the file, or empty if the value is a string or comes from no file. */
+  static Optional<String> originalText(ConfigurationProperty property) {
+    return !(property.getValue() instanceof CharSequence)
+            && fileOrigin(property) instanceof TextResourceOrigin origin
+        ? readOriginalText(origin)
+        : Optional.empty();
   }
 
   /* Spring Boot wraps the file origin in an origin for the property source. */

@@ -76,7 +76,7 @@ public final class DataSourceFences
 
   /** Returns whether this is a test that gets its own namespace or store, and so has no rival. */
   boolean isIsolatedTest() {
-    String store = environment.getProperty("primacy.election.provider", "");
+    String store = environment.getProperty("primacy.election.provider", "").strip();
     return beans.containsBean(SpringTest.BEAN)
         && environment.getProperty(TestNamespace.PROPERTY, Boolean.class, /* defaultValue= */ true)
         && DATABASE_STORES.contains(store.isEmpty() ? store : StoreChoice.resolve(store));

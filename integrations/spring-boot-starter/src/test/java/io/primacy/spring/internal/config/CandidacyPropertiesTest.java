@@ -4,12 +4,15 @@ import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.Elections;
 import io.primacy.election.Operations;
+import io.primacy.election.service.ElectionService;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.Instance;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -129,7 +134,9 @@ final class CandidacyPropertiesTest {
             entry(
                 "ledger",
                 new Candidacy(10, false, attributes, new Failback(Duration.ofSeconds(30), 4))));
-    assertThat(PropertyWarnings.aboutIgnoredKeys(environment)).isEmpty();
+    assertThat(
+            new IneffectiveKeys(environment, new ElectionProperties(environment, null)).problems())
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -203,15 +210,36 @@ final class CandidacyPropertiesTest {
     assertThat(candidacies()).containsExactly(entry("ledger", PLAIN.withPriority(10)));
   }
 
-  @Test
-  void aNameThatYamlChangesKeepsItsValueAndCausesAWarning() throws IOException {
-    yaml("primacy.elections: [{name: 1.10}]");
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBeanMustNotDropTheConfiguredCandidacy(boolean isConfigured) {
+    try (SimulatedStore store = SimulatedStore.in(Environment.system())) {
+      Runnable start =
+          () ->
+              Instance.start(
+                      store,
+                      "n1",
+                      WithOwnCandidacy.class,
+                      "primacy.elections[0].eligible=" + !isConfigured)
+                  .close();
 
-    assertThat(candidacies()).containsOnlyKeys("1.1");
-    assertThat(new CandidacyProperties(environment).warnings())
-        .singleElement()
-        .asString()
-        .contains("primacy.elections[0].name: YAML reads 1.10");
+      if (isConfigured) {
+        assertThatThrownBy(start::run)
+            .hasStackTraceContaining("primacy.elections")
+            .hasStackTraceContaining("eligible");
+      } else {
+        assertThatCode(start::run).doesNotThrowAnyException();
+      }
+    }
+  }
+
+  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  static class WithOwnCandidacy {
+
+    @Bean
+    Consumer<ElectionService.Builder> priority() {
+      return builder -> builder.candidate("payments", PLAIN.withPriority(5));
+    }
   }
 
   @ParameterizedTest

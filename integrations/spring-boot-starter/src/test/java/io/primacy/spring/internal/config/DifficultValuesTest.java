@@ -38,7 +38,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
@@ -66,8 +65,6 @@ final class DifficultValuesTest {
       Pattern.compile("(?:\\+ )?primacy\\.(election\\.([a-z]+\\.)?([a-z-]+)): (String|Boolean)");
 
   private static final Pattern VERBATIM = Pattern.compile(".*password|auth|user");
-  private static final Pattern READ_AS =
-      Pattern.compile("YAML reads .* without quotes as (.*?)\\.");
 
   /** How people write a property. */
   enum Way {
@@ -173,7 +170,10 @@ final class DifficultValuesTest {
           stores
               .computeIfAbsent(store.replace(".", ""), Store::new)
               .settings
-              .add(VERBATIM.matcher(name).matches() ? text.verbatim() : text);
+              .add(
+                  VERBATIM.matcher(name).matches()
+                      ? (name.equals("user") ? text.verbatim() : text.secret())
+                      : text);
         }
       }
     }
@@ -211,40 +211,39 @@ final class DifficultValuesTest {
       assertAllNamed(values, store, way); // YAML reads no value.
       return;
     }
+    boolean isMisdecoded =
+        way == Way.JAVA_PROPERTIES && value.chars().anyMatch(letter -> letter > 0x7f);
+    if (isMisdecoded || isChangedByYaml(way, value) || value.matches("a # b|[\"'].*|\\$HOME")) {
+      Map<String, String> names = new HashMap<>(values);
+      names
+          .keySet()
+          .removeIf(key ->
+              key.matches(
+                  isChangedByYaml(way, value) ? ".*(password|auth|user)" : ".*(password|auth)"));
+      assertAllNamed(names, store, way);
+      values.keySet().removeAll(names.keySet());
+    }
     ElectionsConfig config = read(store, way.source(values));
     for (Setting<String> setting : store.settings) {
       String key = "primacy.election." + store.name + "." + setting.name();
+      if (!values.containsKey(key)) {
+        continue;
+      }
       String found = config.settings().find(setting).orElse("nothing");
       if (!found.equals(value)) {
         String warning =
             warnings.stream().filter(each -> each.startsWith(key + ":")).findFirst().orElse("");
-        Matcher number = READ_AS.matcher(warning);
         assertTrue(
             warning.contains("was read as ISO 8859-1")
-                || (warning.contains("are ignored") && found.equals(value.strip()))
-                || (number.find() && found.startsWith(number.group(1))),
+                || (!key.matches(".*(password|auth)") && found.equals(value.strip())),
             () -> way + " " + key + " = " + value + " arrives as " + found + ". " + warning);
       }
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "spring.application.name",
-        "primacy.election.zookeeper.root",
-        "primacy.elections[0].attributes.site"
-      })
-  void aCommentInAValueGetsAWarningWithoutTheValue(String key) {
-    read(
-        stores.get("zookeeper"),
-        new MapPropertySource("application", Map.of(key, "hidden # old ")));
-
-    assertThat(warnings)
-        .singleElement()
-        .asString()
-        .contains(key, "comment")
-        .doesNotContain("hidden");
+  private static boolean isChangedByYaml(Way way, String value) {
+    return way == Way.YAML_WITHOUT_QUOTES
+        && !String.valueOf(new Yaml().<Object>load(value)).equals(value);
   }
 
   /* Numbers, times and names. */
@@ -261,7 +260,10 @@ final class DifficultValuesTest {
   private void assertAllNamed(Map<String, String> values, Store store, Way way) {
     String message =
         assertThrows(StartupException.class, () -> read(store, way.source(values))).getMessage();
-    values.keySet().forEach(key -> assertThat(message).contains(key + " = "));
+    values
+        .keySet()
+        .forEach(
+            key -> assertThat(message).containsPattern(Pattern.quote(key) + "(\\[0])?( = |: )"));
   }
 
   private ElectionsConfig read(Store store, PropertySource<?> source) {

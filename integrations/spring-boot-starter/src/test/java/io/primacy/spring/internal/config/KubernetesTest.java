@@ -85,14 +85,18 @@ class KubernetesTest {
   }
 
   @Test
-  void aDataSourceKeepsTheElections() throws IOException {
-    pod()
-        .withBean(
-            DataSource.class,
-            () -> new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:1/payments"))
-        .run(context -> {
-          assertNull(context.getStartupFailure());
-          assertEquals("postgres", context.getBean(Elections.class).config().provider().name());
-        });
+  void aPodWithADataSourceMustNameItsStore() throws IOException {
+    ApplicationContextRunner both =
+        pod()
+            .withBean(
+                DataSource.class,
+                () -> new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:1/payments"));
+
+    both.run(context ->
+        assertThat(context.getStartupFailure())
+            .hasMessageContaining("Set primacy.election.provider to kubernetes ("));
+    both.withPropertyValues("primacy.election.provider=postgres")
+        .run(context ->
+            assertEquals("postgres", context.getBean(Elections.class).config().provider().name()));
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.core.move.StoreDescription;
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.spring.internal.testing.SpringTest;
 import java.util.HashMap;
@@ -39,6 +41,7 @@ final class MoveFromTest {
     assertThat(old.settings().toString()).contains(OTHER);
     assertThat(old.namespace()).isEqualTo("payments");
     assertThat(config.settings().toString()).doesNotContain(OTHER);
+    assertThat(config.settings().find(UnlistedSettings.IN_TEST)).isEmpty();
   }
 
   @Test
@@ -55,6 +58,19 @@ final class MoveFromTest {
   }
 
   @Test
+  void theLineAtTheStartNamesBothStoresAndNoSecret() {
+    addDataSource();
+    properties.put("primacy.election.move-from.provider", "postgres");
+    properties.put("primacy.election.move-from.postgres.url", OTHER + "?options=secret");
+    properties.put("primacy.election.timing.lease", "auto");
+
+    assertThat(StoreDescription.ofNode(create()))
+        .isEqualTo(
+            "Store postgres (namespace payments), moving from postgres (127.0.0.1/elections,"
+                + " namespace payments), node payments-N (the first free number), lease 1s to 10s");
+  }
+
+  @Test
   void aTestStaysOutOfTheOldStore() {
     addDataSource();
     beans.registerSingleton(SpringTest.BEAN, new Object());
@@ -62,6 +78,7 @@ final class MoveFromTest {
     properties.put("primacy.election.move-from.postgres.url", OTHER);
 
     assertThat(create().moveFrom()).isEmpty();
+    assertThat(create().settings().find(UnlistedSettings.IN_TEST)).contains("true");
   }
 
   private void addDataSource() {

@@ -133,7 +133,7 @@ final class PropertiesTest {
         "a,b | [c] | 0",
         "a,b | c | 0"
       })
-  void aListThatAnOverrideDoesNotReplaceGetsAWarning(String base, String override, int warnings)
+  void aListThatAnOverrideDoesNotReplaceIsRefused(String base, String override, int problems)
       throws IOException {
     StandardEnvironment environment = new StandardEnvironment();
     environment.getPropertySources().addFirst(yaml("primacy.election.simulated.servers: " + base));
@@ -141,15 +141,11 @@ final class PropertiesTest {
         .getPropertySources()
         .addFirst(yaml("primacy.election.simulated.servers: " + override));
 
-    try (LogCapture log =
-        LogCapture.of(Level.WARNING, "io.primacy.spring.PrimacyAutoConfiguration")) {
-      new ElectionProperties(environment, new StoreWithSetting())
-          .copyTo(ElectionsConfig.builder(), true);
-
-      assertThat(log.messages())
-          .filteredOn(line -> line.startsWith("primacy.election.simulated.servers is a list"))
-          .hasSize(warnings);
-    }
+    assertThat(
+            new ElectionProperties(environment, new StoreWithSetting())
+                .copyTo(ElectionsConfig.builder(), true))
+        .hasSize(problems)
+        .allMatch(line -> line.startsWith("primacy.election.simulated.servers is a list"));
   }
 
   private static PropertySource<?> yaml(String text) throws IOException {
@@ -165,7 +161,7 @@ final class PropertiesTest {
         primacy:
           elections: [ledger, reports]
           election:
-            namespace: 2024.10
+            namespace: "2024.10"
             simulated:
               key-file: /etc/key
               user: 0123 # Octal in YAML.
@@ -185,7 +181,7 @@ final class PropertiesTest {
         .run(context -> {
           assertNull(context.getStartupFailure());
           ElectionsConfig config = context.getBean(Elections.class).config();
-          assertEquals("2024.1", config.namespace());
+          assertEquals("2024.10", config.namespace());
           assertEquals("0123", config.settings().get(USER));
           assertEquals("00123456", config.settings().get(PASSWORD));
           assertEquals(List.of("a:1", "b:2"), config.settings().get(SERVERS));
@@ -243,20 +239,9 @@ final class PropertiesTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "primacy.namespace | north | has no effect",
-        "election.namespace | north | Write primacy.election.namespace.",
-        "ELECTION_SHARED | true | Write primacy.election.shared.",
-        "election.timing.drainLimit | 3s | Write primacy.election.timing.drain-limit.",
-        "elections[0].priority | 3 | Write primacy.elections[0].priority.",
-        "primacy.timing.lease | 3s | has no effect",
-        "primacy.elections.ledger | true | has no effect",
-        "primacy | `` | In YAML, indent election",
-        "spring.primacy.election.timing.lease | 3s | Remove the prefix",
-        "primacy.election.simulated.password | ${NOT_SET} | has no value",
         "primacy.election.simulated.password | secrÃ©t | ISO 8859-1",
         "primacy.election.simulated.password | `secret ` | belong to it",
-        "primacy.election.simulated.password | \"secret\" | quotes",
-        "primacy.election.node | `n1 ` | are ignored"
+        "primacy.election.simulated.password | \"secret\" | quotes"
       })
   void aDoubtfulPropertyIsNamedAndTheApplicationStarts(String key, String value, String doubt) {
     LogCapture log = LogCapture.of(Level.INFO, PrimacyAutoConfiguration.class);
@@ -296,7 +281,7 @@ final class PropertiesTest {
       value = {
         "primacy.election.lease | 3s | primacy.election.lease is not a setting",
         "primacy.election.timing.lease | 3 | primacy.election.timing.lease = '3': write a number",
-        "primacy.election.node | \"n1\" | primacy.election.node = '\"n1\"': write 1 to 120",
+        "primacy.election.node | \"n1\" | primacy.election.node: the quotes would be part",
         "primacy.elections | ledger;reports | Write a comma between two names",
         "primacy.elections[0].nam | ledger | Closest: primacy.elections[0].name",
         "primacy.election.timing | 3s | There are: node",
@@ -344,6 +329,7 @@ final class PropertiesTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(PrimacyAutoConfiguration.class))
         .withBean(ElectionProvider.class, StoreWithSetting::new)
+        .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
         .run(context -> {
           FailureAnalysis report = analysis(context.getStartupFailure());
           assertEquals(

@@ -303,7 +303,7 @@ final class LocksTest {
     assertThat(
             Instance.refusal(
                 () -> Instance.start(store, "n1", Plain.class, "primacy.lock-registry=sure")))
-        .isEqualTo("primacy.lock-registry = 'sure': write true or false.");
+        .startsWith("primacy.lock-registry = 'sure': write true or false.");
   }
 
   @Test
