@@ -65,6 +65,9 @@ final class FirstCampaign {
   Decision filter(
       Decision decision, ElectionState state, ElectionRules rules, Optional<Application> local) {
     isRefused = false;
+    if (state.candidacy().isEmpty() || rules.self().isEmpty()) {
+      undecidedUntil = Timer.NEVER; // The next attempt must read the leader's session afresh.
+    }
     if (!(decision instanceof Decision.Write write) || state.candidacy().isEmpty()) {
       return decision;
     }
