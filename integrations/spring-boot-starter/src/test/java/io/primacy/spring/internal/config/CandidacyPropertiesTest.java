@@ -251,7 +251,7 @@ final class CandidacyPropertiesTest {
           PRIMACY_ELECTIONS_0_PRIORITY | high    | primacy.elections[0].priority = 'high'
           PRIMACY_ELECTIONS_1_PRIORITY | 10      | primacy.elections[1].name is missing
           PRIMACY_ELECTIONS_1_NAME     | reports | primacy.elections[0] is missing
-          PRIMACY_ELECTIONS_0_FAILBACK | true    | set primacy.elections[0].failback.hold-off
+          PRIMACY_ELECTIONS_0_FAILBACK | true    | primacy.elections[0].failback.hold-off
           """)
   void aMistakeStopsTheStart(String variable, String value, String message) throws IOException {
     yaml("primacy.elections: [ledger]");
