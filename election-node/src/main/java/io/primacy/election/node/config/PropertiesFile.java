@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /** Reads Java properties, in UTF-8 or ISO 8859-1. */
 final class PropertiesFile {
 
-  /** Matches {@code primacy.election {}, a list of elections, and an include. */
+  /** Matches the start of an object, a list of elections, and an include. */
   private static final Pattern HOCON_LINE =
       Pattern.compile("(?i)primacy(\\.\\w+)? [{\\[]|include (\"|\\w+\\()");
 
