@@ -252,7 +252,6 @@ final class KubeconfigFormsTest {
           shop    | - name: test      | - {name: a, context: {namespace: &n shop}}\\n- {name: test, context: {cluster: c, user: u, namespace: *n}}\\n- name: b
           shop    | - name: test      | - {name: a, context: &c {cluster: c, user: u, namespace: shop}}\\n- {name: test, context: *c}\\n- name: b
           shop    | - name: test      | - {name: a, context: &c {cluster: c, user: u, namespace: x}}\\n- {name: test, context: {<<: *c, namespace: shop}}\\n- name: b
-          shop    | - name: test      | - {name: a, context: &c {cluster: c, namespace: shop}}\\n- {name: test, context: {<<: [*c, {user: u}]}}\\n- name: b
           shop    | - name: u         | - {name: a, user: &u {token: $TOKEN}}\\n- {name: u, user: *u}\\n- name: b
           """)
   void eachFormOfFileWorksAsWithKubectl(String namespace, String text, String other)

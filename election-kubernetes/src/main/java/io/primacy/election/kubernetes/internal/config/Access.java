@@ -131,13 +131,20 @@ public record Access(
     private Access fromKubeconfig(Kubeconfig files) {
       KubeContext context = files.context(settings.find(KubernetesSettings.CONTEXT));
       Optional<String> namespace = settings.find(KubernetesSettings.NAMESPACE);
+      if (namespace.isEmpty() && context.isNamespaceMerged()) {
+        throw new BackendException(
+            ("The kubeconfig %s gives the namespace '%s' only by a merge key (<<). Nodes of preview 14"
+                    + " may use 'default' instead, and would lead beside this one. Set"
+                    + " primacy.election.kubernetes.namespace to the one in use.")
+                .formatted(context.files(), context.namespace()));
+      }
       return new Access(
           withProxies(List.of(context.route())),
           namespace.orElse(context.namespace()),
           context.tls(),
           context.credentials(),
           context.headers(),
-          namespace.isPresent() ? List.of() : context.warnings());
+          /* warnings= */ List.of());
     }
 
     private Access fromServiceAccount(List<String> warnings) {

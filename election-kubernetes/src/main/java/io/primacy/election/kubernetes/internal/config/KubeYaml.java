@@ -34,6 +34,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 public final class KubeYaml {
 
+  /** Added to a mapping whose namespace comes only from a merge key. */
+  static final String MERGED_NAMESPACE = "(merged namespace)";
+
   /*
    * Aliases can expand a short text to billions of values.
    */
@@ -76,18 +79,6 @@ public final class KubeYaml {
     }
   }
 
-  /**
-   * Parses as earlier Primacy releases did, which ignored merge keys. Returns a missing node if
-   * they could not parse the input.
-   */
-  static JsonNode parseLegacy(byte[] bytes) {
-    try {
-      return YAML_MAPPER.readTree(bytes);
-    } catch (IOException e) {
-      return MissingNode.getInstance();
-    }
-  }
-
   /*
    * Normalizes JSON input, because SnakeYAML rejects some valid JSON, for example with tabs.
    */
@@ -121,7 +112,7 @@ public final class KubeYaml {
     if (node.getTag().equals(Tag.NULL)) {
       return MissingNode.getInstance();
     }
-    // Convert numbers as earlier releases did, so that a numeric-looking namespace stays the same.
+    // Running nodes read a numeric-looking namespace as a number, so it must stay one.
     boolean isText = !List.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(node.getTag());
     return isText ? TextNode.valueOf(text) : YAML_MAPPER.readTree(text);
   }
@@ -139,6 +130,11 @@ public final class KubeYaml {
       } else if (entry.getKeyNode() instanceof ScalarNode key) {
         object.set(key.getValue(), value);
       }
+    }
+    if (inherited.has("namespace") && !object.has("namespace")) {
+      object.put(MERGED_NAMESPACE, true);
+    } else {
+      inherited.remove(MERGED_NAMESPACE);
     }
     inherited.setAll(object);
     inherited.properties().removeIf(entry -> entry.getValue().isMissingNode());

@@ -203,20 +203,18 @@ final class AccessTest {
   }
 
   @Test
-  void aNamespaceThatEarlierReleasesOverlookedIsNotUsedSilently() throws IOException {
+  void aNamespaceFromAMergeKeyMustBeConfirmed() throws IOException {
     write(".kube/config", FILE.replace("namespace: shop", "<<: {namespace: shop}"));
 
-    assertEquals("default", find().namespace());
-    assertThat(find().warnings().get(0)).contains("'shop' only from a merge key");
-    assertEquals(List.of(), find("namespace", "shop").warnings());
+    assertThat(problem()).contains("'shop' only by a merge key");
+    assertEquals("shop", find("namespace", "shop").namespace());
   }
 
   @Test
-  void anAliasThatEarlierReleasesTookForTheNamespaceIsReported() throws IOException {
+  void aNamespaceCanBeAnAlias() throws IOException {
     write(".kube/config", "names: [&ns shop]\n" + FILE.replace("shop", "*ns"));
 
     assertEquals("shop", find().namespace());
-    assertThat(find().warnings().get(0)).contains("used a namespace 'ns' instead");
   }
 
   @Test
