@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.LogCapture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +52,8 @@ final class LostLogTest {
 
   @Test
   void twoEmptyVotersElectNobodyWithOrWithoutTheThird() throws Exception {
-    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w");
+        LogCapture log = TestVoters.captureLog()) {
       voters.awaitLeader();
       long version = TestVoters.commit(voters.voter("w"), "x", 0, "before");
       voters.stop("w");
@@ -63,6 +65,7 @@ final class LostLogTest {
       }
 
       requireN1Waits(voters, "start w,");
+      await().until(() -> log.contains("The voter n1 is waiting. If this lasts, start w,"));
       voters.start("w");
       requireN1Waits(voters, "too many voters have lost their logs");
 
