@@ -129,19 +129,27 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     if (lacksPrimaryKey && mayWrite) {
       return true;
     }
-    List<Boolean> changes = new ArrayList<>();
+    record Row(ServerSettings settings, long system, boolean wasLossless) {}
+    List<Row> rows = new ArrayList<>();
     database.query(
         CHANGEABLE_STATE,
-        row -> {
-          ServerSettings now = ServerSettings.read(row);
-          boolean isOutdated = row.getBoolean("replicated") != now.replication().isLossless();
-          changes.add(
-              row.getLong("system") == PostgresRecoverySql.RECOVERY_MARK
-                  || refusal(now).isPresent()
-                  || now.replication().commitsWait() != lastState().replication.commitsWait()
-                  || (isOutdated && mayWrite && !trustsStorage));
-        });
-    return changes.contains(true);
+        row ->
+            rows.add(
+                new Row(
+                    ServerSettings.read(row),
+                    row.getLong("system"),
+                    row.getBoolean("replicated"))));
+    for (Row row : rows) {
+      ServerSettings now = row.settings.withClients(database);
+      boolean isOutdated = row.wasLossless != now.replication().isLossless();
+      if (row.system == PostgresRecoverySql.RECOVERY_MARK
+          || refusal(now).isPresent()
+          || now.replication().commitsWait() != lastState().replication.commitsWait()
+          || (isOutdated && mayWrite && !trustsStorage)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<String> refusal(ServerSettings settings) {

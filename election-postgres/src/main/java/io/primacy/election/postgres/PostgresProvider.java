@@ -7,6 +7,7 @@ import io.primacy.election.internal.Library;
 import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.jdbc.LoginSettings;
 import io.primacy.election.jdbc.SqlProvider;
+import io.primacy.election.postgres.StorageRules.Durability;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
@@ -38,14 +39,6 @@ import org.postgresql.PGProperty;
  * Keeps two connections of its own.
  */
 public final class PostgresProvider implements ElectionProvider, SqlProvider {
-
-  /** The mechanism that preserves commits when the primary fails. */
-  enum Durability {
-    /** PostgreSQL's own standbys, if there are any. */
-    REPLICATION,
-    /** The underlying storage. */
-    MANAGED
-  }
 
   private static final String URL_FORM = "write jdbc:postgresql://host1:5432,host2:5432/database";
   private static final Pattern PASSWORD_PARAMETER = Pattern.compile("[?&]password=");

@@ -71,8 +71,13 @@ final class PostgresWarnings {
       PostgresConnection database, Replication replication, String failoverAdvice)
       throws SQLException {
     List<String> warnings = new ArrayList<>();
-    int standbys = (int) database.number("SELECT count(*) FROM " + Replication.STANDBYS);
-    replicationWarning(replication.setting(), standbys, failoverAdvice).ifPresent(warnings::add);
+    int standbys =
+        replication.isVisible()
+            ? (int) database.number("SELECT count(*) FROM " + Replication.STANDBYS)
+            : 0;
+    if (replication.isVisible()) {
+      replicationWarning(replication.setting(), standbys, failoverAdvice).ifPresent(warnings::add);
+    }
     replication.falseStandbyProblem().map(WarningTexts::unsafe).ifPresent(warnings::add);
     replication
         .doubt()

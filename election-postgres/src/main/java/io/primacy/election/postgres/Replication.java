@@ -2,6 +2,7 @@ package io.primacy.election.postgres;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,27 +20,29 @@ import java.util.Optional;
  *     synchronous, because {@code sync_state} is visible only with {@code pg_monitor}
  * @param falseStandbys the names of the {@link FalseStandbys}
  * @param version the version as PostgreSQL numbers it: 170004 is 17.4
+ * @param isVisible whether this role may list the standbys, which hardened servers forbid
  */
-record Replication(String setting, List<String> standbys, List<String> falseStandbys, int version) {
+record Replication(
+    String setting,
+    List<String> standbys,
+    List<String> falseStandbys,
+    int version,
+    boolean isVisible) {
 
   static final String STANDBYS =
       "pg_stat_replication r WHERE state IS DISTINCT FROM 'backup' AND NOT "
           + FalseStandbys.IS_FALSE_STANDBY;
 
-  /*
-   * Reading pg_stat_replication copies the state of all sessions, so it is skipped unless commits
-   * wait.
-   */
-  private static final String IF_COMMITS_WAIT =
-      " AND current_setting('synchronous_standby_names') <> ''";
-
-  /** The four columns for {@link #read}. */
+  /** The three columns for {@link #read}, which every role may query. */
   static final String COLUMNS =
-      "current_setting('synchronous_standby_names'),"
-          + (" ARRAY(SELECT application_name FROM " + STANDBYS + IF_COMMITS_WAIT + "),")
+      "current_setting('synchronous_standby_names'), current_setting('server_version_num')::int,"
+          + " has_table_privilege('pg_stat_replication', 'SELECT')"
+          + " AND has_table_privilege('pg_replication_slots', 'SELECT')";
+
+  private static final String SELECT_CLIENTS =
+      ("SELECT ARRAY(SELECT application_name FROM " + STANDBYS + "),")
           + (" ARRAY(SELECT name FROM (" + FalseStandbys.SELECT_NAMES + ") AS f(name)")
-          + (" WHERE name IS NOT NULL" + IF_COMMITS_WAIT + " ORDER BY 1),")
-          + " current_setting('server_version_num')::int";
+          + " WHERE name IS NOT NULL ORDER BY 1)";
 
   /*
    * For each major version, the last minor version that can confirm commits without a standby just
@@ -48,13 +51,33 @@ record Replication(String setting, List<String> standbys, List<String> falseStan
   private static final Map<Integer, Integer> LAST_MINOR_WITH_EARLY_CONFIRM =
       Map.of(14, 17, 15, 12, 16, 8, 17, 4);
 
-  /** Reads the {@link #COLUMNS}, with which the row must begin. */
+  /** Reads the {@link #COLUMNS}, with which the row must begin. Call {@link #withClients} next. */
   static Replication read(ResultSet row) throws SQLException {
     return new Replication(
         row.getString(1),
-        List.of((String[]) row.getArray(2).getArray()),
-        List.of((String[]) row.getArray(3).getArray()),
-        row.getInt(4));
+        /* standbys= */ List.of(),
+        /* falseStandbys= */ List.of(),
+        row.getInt(2),
+        row.getBoolean(3));
+  }
+
+  /**
+   * Adds the standbys only if they matter, because listing them copies the state of all sessions.
+   */
+  Replication withClients(PostgresConnection database) throws SQLException {
+    if (!commitsWait() || !isVisible) {
+      return this;
+    }
+    List<Replication> found = new ArrayList<>();
+    database.query(
+        SELECT_CLIENTS,
+        row ->
+            found.add(new Replication(setting, names(row, 1), names(row, 2), version, isVisible)));
+    return found.getFirst();
+  }
+
+  private static List<String> names(ResultSet row, int column) throws SQLException {
+    return List.of((String[]) row.getArray(column).getArray());
   }
 
   boolean commitsWait() {
@@ -73,6 +96,10 @@ record Replication(String setting, List<String> standbys, List<String> falseStan
   Optional<String> doubt() {
     if (!commitsWait()) {
       return Optional.empty();
+    }
+    if (!isVisible) {
+      return Optional.of(
+          "this role cannot see the standbys. Grant it SELECT on pg_stat_replication and pg_replication_slots.");
     }
     StandbyNames names = StandbyNames.parse(setting);
     String remedy = " Name all standbys by their application_name, as in 'ANY 1 (a, b)'.";

@@ -16,16 +16,20 @@ record ServerSettings(Replication replication, boolean skipsSync, boolean isAuro
   static final String COLUMNS =
       Replication.COLUMNS
           + ", current_setting('fsync') = 'off' AS skips_sync,"
-          + " EXISTS (SELECT FROM pg_proc WHERE proname = 'aurora_version') AS is_aurora";
+          + " to_regproc('pg_catalog.aurora_version') IS NOT NULL AS is_aurora";
 
   /** Needs none of Primacy's tables. */
   static ServerSettings read(PostgresConnection database) throws SQLException {
     List<ServerSettings> found = new ArrayList<>();
     database.query("SELECT " + COLUMNS, row -> found.add(read(row)));
-    return found.getFirst();
+    return found.getFirst().withClients(database);
   }
 
-  /** Reads the {@link #COLUMNS}, with which the row must begin. */
+  ServerSettings withClients(PostgresConnection database) throws SQLException {
+    return new ServerSettings(replication.withClients(database), skipsSync, isAurora);
+  }
+
+  /** Reads the {@link #COLUMNS}, with which the row must begin. Call {@link #withClients} next. */
   static ServerSettings read(ResultSet row) throws SQLException {
     return new ServerSettings(
         Replication.read(row), row.getBoolean("skips_sync"), row.getBoolean("is_aurora"));

@@ -1,6 +1,5 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.postgres.PostgresProvider.Durability;
 import java.util.Optional;
 
 /**
@@ -11,6 +10,14 @@ import java.util.Optional;
  * @param isTest whether the application runs in a Spring test
  */
 record StorageRules(Optional<Durability> durability, boolean isTest) {
+
+  /** The mechanism that preserves commits when the primary fails. */
+  enum Durability {
+    /** PostgreSQL's own standbys, if there are any. */
+    REPLICATION,
+    /** The underlying storage. */
+    MANAGED
+  }
 
   static final StorageRules DEFAULT = new StorageRules(Optional.empty(), /* isTest= */ false);
 

@@ -3,6 +3,7 @@ package io.primacy.election.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,7 +33,7 @@ final class ReplicationTest {
   void aFailoverIsLosslessOnlyIfCommitsWaitForNamedStandbysAndNoneIsLeftOut(
       String setting, String standbys, boolean isLossless) {
     var replication =
-        new Replication(setting, List.of(standbys.split(" ")), List.of("cdc"), VERSION);
+        new Replication(setting, List.of(standbys.split(" ")), List.of("cdc"), VERSION, true);
 
     assertThat(replication.isLossless()).isEqualTo(isLossless);
   }
@@ -40,7 +41,7 @@ final class ReplicationTest {
   @ParameterizedTest
   @CsvSource({"170004, 17.5", "160008, 16.9", "150012, 15.13", "140000, 14.18"})
   void aVersionThatConfirmsCommitsWithoutItsStandbyProvesNothing(int version, String correct) {
-    Replication replication = new Replication("a", List.of("a"), List.of(), version);
+    Replication replication = new Replication("a", List.of("a"), List.of(), version, true);
 
     assertThat(replication.isLossless()).isFalse();
     assertThat(replication.doubt().orElseThrow()).contains("to " + correct + " or");
@@ -49,6 +50,14 @@ final class ReplicationTest {
   @ParameterizedTest
   @CsvSource({"a, 170005", "a, 140018", "a, 180000", "'', 170004"})
   void otherVersionsAreNotReported(String setting, int version) {
-    assertThat(new Replication(setting, List.of("a"), List.of(), version).doubt()).isEmpty();
+    assertThat(new Replication(setting, List.of("a"), List.of(), version, true).doubt()).isEmpty();
+  }
+
+  @Test
+  void standbysThatTheRoleCannotSeeProveNothing() {
+    Replication hidden = new Replication("ANY 1 (a, b)", List.of(), List.of(), VERSION, false);
+
+    assertThat(hidden.isLossless()).isFalse();
+    assertThat(hidden.doubt().orElseThrow()).contains("pg_stat_replication");
   }
 }

@@ -65,11 +65,21 @@ final class StorageRulesTest {
 
   @Test
   void auroraNeedsAChoice() throws Exception {
-    sql(server, "CREATE FUNCTION aurora_version() RETURNS text RETURN '17.5.0'");
+    sql(server, "CREATE FUNCTION pg_catalog.aurora_version() RETURNS text RETURN '17.5.0'");
     assertRefused("Set primacy.election.postgres.durability", Nodes.url(server));
 
     assertUsed(Nodes.url(server), "durability", "managed");
     assertUsed(Nodes.url(server), "durability", "replication");
+  }
+
+  @Test
+  void aRoleNeedsNoAccessToTheCatalogsThatHardenedServersHide() throws Exception {
+    sql(
+        server,
+        "CREATE ROLE tenant LOGIN; CREATE SCHEMA primacy AUTHORIZATION tenant;"
+            + " REVOKE SELECT ON pg_proc, pg_stat_replication, pg_replication_slots FROM PUBLIC");
+
+    assertUsed(Nodes.url(server), "user", "tenant");
   }
 
   private static void assertRefused(String reason, String url, String... settings)
