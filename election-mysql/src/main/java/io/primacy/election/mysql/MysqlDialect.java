@@ -28,10 +28,10 @@ record MysqlDialect(
           "MySQL has not finished an earlier write. It is probably waiting for a replica:"
               + " check SHOW PROCESSLIST.");
     }
-    return new MysqlRecordSql(database, this, context.environment().nonce());
+    return new MysqlRecordSql(database, this::warnings, context.environment().nonce());
   }
 
-  List<String> warnings(MysqlConnection database) throws SQLException {
+  private List<String> warnings(MysqlConnection database) throws SQLException {
     Primary<MysqlConnection> primary = newPrimaryFinder.get();
     List<String> found = new ArrayList<>();
     primary.rivalWarning(database).ifPresent(found::add);

@@ -39,17 +39,22 @@ final class MysqlRecordSql implements RecordSql {
 
   private static final int MAX_ATTEMPTS = 3;
 
+  /** Finds what is unsafe about the servers. */
+  interface Warnings {
+    List<String> find(MysqlConnection database) throws SQLException;
+  }
+
   private final MysqlConnection database;
-  private final MysqlDialect dialect;
+  private final Warnings warnings;
   // Each write statement stores a new id in the column "writer", so that its rows can be found.
   private long statementId;
 
   /**
    * @param statementId a random initial value for the ids of this connection's write statements
    */
-  MysqlRecordSql(MysqlConnection database, MysqlDialect dialect, long statementId) {
+  MysqlRecordSql(MysqlConnection database, Warnings warnings, long statementId) {
     this.database = database;
-    this.dialect = dialect;
+    this.warnings = warnings;
     this.statementId = statementId;
   }
 
@@ -302,7 +307,7 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public List<String> warnings() throws SQLException {
-    return dialect.warnings(database);
+    return warnings.find(database);
   }
 
   @Override
