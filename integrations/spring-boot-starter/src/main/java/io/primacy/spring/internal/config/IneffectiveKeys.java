@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -27,9 +28,9 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Finds keys that are meant for Primacy but that nothing reads, such as {@code primacy.namespace}.
  * An instance that ignored that key would lead in another namespace than its peers.
  *
- * <p>In a file, every unknown key below {@code primacy} counts. Variables and system properties are
- * inherited from elsewhere, so they count only if they resemble a setting. No key counts if the
- * right one is set too, or if a placeholder refers to it.
+ * <p>In a file, every unknown key below {@code primacy} counts. Variables, system properties and
+ * config trees are inherited from elsewhere, so they count only if they resemble a setting. No key
+ * counts if the right one is set too, or if a placeholder refers to it.
  */
 final class IneffectiveKeys {
 
@@ -88,6 +89,7 @@ final class IneffectiveKeys {
     boolean isInherited() {
       return isVariable()
           || !name.contains(".")
+          || source instanceof ConfigTreePropertySource // It also lists files such as primacy.p12.
           || source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
     }
 

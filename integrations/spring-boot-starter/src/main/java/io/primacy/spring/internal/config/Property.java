@@ -1,5 +1,7 @@
 package io.primacy.spring.internal.config;
 
+import static java.util.function.Predicate.not;
+
 import io.primacy.election.spi.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +103,10 @@ record Property(
         .orElse("");
   }
 
+  boolean isWrittenLike(Property other) {
+    return found.getValue().toString().equals(other.found.getValue().toString());
+  }
+
   /** Returns the value as it stands in the file, even if YAML has made 8 of 010. */
   String written() {
     return YamlNumbers.originalText(found).orElseGet(this::value);
@@ -114,7 +120,10 @@ record Property(
     return Stream.concat(
             Stream.of(this),
             references(found.getValue()).flatMap(other -> find(environment, other).stream()))
-        .filter(each -> !each.written().equals(each.value()))
+        // Only a number or a flag can have changed. A text such as ${random.uuid} differs each
+        // time.
+        .filter(each ->
+            YamlNumbers.originalText(each.found).filter(not(each.value()::equals)).isPresent())
         .findFirst()
         .map(each ->
             each.withOrigin(

@@ -24,6 +24,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -68,6 +69,7 @@ final class WrittenPropertiesTest {
   void soDoYamlAndConfigTrees(@TempDir Path tree) throws IOException {
     file("yaml", "\uFEFFPrimacy:\r;  Elections: ['Ledger ']\r;  election.shared: yes\r;");
     Files.writeString(tree.resolve("primacy.election.namespace"), "North\r\n");
+    Files.writeString(tree.resolve("primacy.p12"), "A key store");
     environment.getPropertySources().addFirst(new ConfigTreePropertySource("tree", tree));
 
     assertThat(place()).isEqualTo("postgres North [Ledger]");
@@ -208,6 +210,43 @@ final class WrittenPropertiesTest {
   }
 
   @Test
+  void aNameMayBeRandom() throws IOException {
+    environment.getPropertySources().addLast(new RandomValuePropertySource());
+    file(
+        "properties",
+        "primacy.election.node=n-${random.uuid};primacy.election.namespace=t${random.int(9)}");
+
+    assertThat(place()).matches("postgres t\\d \\[payments]");
+  }
+
+  @Test
+  void aListMayOverrideAText() throws IOException {
+    file(
+        "properties",
+        "primacy.election.provider=kubernetes;primacy.election.kubernetes.pod-ip=10.0.0.1");
+    variables(
+        Map.of(
+            "PRIMACY_ELECTION_KUBERNETES_PODIP_0",
+            "10.0.0.2",
+            "PRIMACY_ELECTION_KUBERNETES_PODIP_1",
+            "10.0.0.3"));
+
+    assertThat(config().settings().toString()).contains("pod-ip = [10.0.0.2, 10.0.0.3]");
+  }
+
+  @Test
+  void anOverrideThatMissesTheSpellingInTheFileIsRefused() throws IOException {
+    variables(Map.of("PRIMACY_ELECTION_TIMING_DRAIN_LIMIT", "5s"));
+    file("properties", "primacy.election.timing.drainLimit=3s");
+    environment.getPropertySources().addLast(environment.getPropertySources().remove("file"));
+    assertThat(refusal()).contains("not overridden", "Write primacy.election.timing.drain-limit");
+
+    file("properties", "primacy.election.timing.drain-limit=3s");
+    environment.getPropertySources().addLast(environment.getPropertySources().remove("file"));
+    assertThat(config().timing().drainLimit()).hasSeconds(5);
+  }
+
+  @Test
   void allProblemsAreReportedAtOnce() throws IOException {
     file(
         "properties",
@@ -269,15 +308,18 @@ final class WrittenPropertiesTest {
     return assertThrows(StartupException.class, this::place).getMessage();
   }
 
+  private ElectionsConfig config() {
+    return new ElectionsConfigFactory(
+            environment,
+            beans.getBeanProvider(ElectionProvider.class),
+            beans.getBeanProvider(DataSource.class),
+            files,
+            beans)
+        .create();
+  }
+
   private String place() {
-    ElectionsConfig config =
-        new ElectionsConfigFactory(
-                environment,
-                beans.getBeanProvider(ElectionProvider.class),
-                beans.getBeanProvider(DataSource.class),
-                files,
-                beans)
-            .create();
+    ElectionsConfig config = config();
     return config.provider().name()
         + " "
         + config.namespace()
