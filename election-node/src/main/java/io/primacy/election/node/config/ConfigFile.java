@@ -1,5 +1,7 @@
 package io.primacy.election.node.config;
 
+import static java.util.Objects.requireNonNull;
+
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Providers;
 import io.primacy.election.internal.ValueChecks;
@@ -69,6 +71,11 @@ final class ConfigFile {
     Source source = read(file, providers);
     source.removeEmptyParts();
     source.removeIf(STARTER_KEYS.asMatchPredicate());
+    // A command does not use attributes, in which the application may replace placeholders.
+    source.removeIf(key ->
+        key.contains(".attributes.")
+            && ValueChecks.placeholder(requireNonNull(source.values().get(key)).text())
+                .isPresent());
     MisplacedKeys.refuse(source);
     MisplacedKeys.refuseMixedCase(source);
     if (isProperties(file) && !source.values().containsKey(NAMESPACE)) {

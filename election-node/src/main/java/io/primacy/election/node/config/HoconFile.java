@@ -34,10 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HoconFile {
 
-  /* Matches the text that a syntax error quotes, which may be part of a password. */
-  private static final Pattern QUOTED = Pattern.compile("'[^']{3,}'|\"[^\"]{3,}\"");
-  private static final Pattern LIBRARY_ADVICE =
-      Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
 
   private final HoconIncludes files;
@@ -172,15 +168,10 @@ final class HoconFile {
     return refused(files.place(origin).describe(message));
   }
 
-  /** Returns the library's message without its location, its advice and any quoted text. */
+  /** Returns the library's message up to the first text that it quotes, which may be a password. */
   private static String sanitizedMessage(ConfigException e) {
     String message = String.valueOf(e.getMessage());
-    int start = e.origin() == null ? -1 : message.indexOf(e.origin().description() + ": ");
-    String bare =
-        start < 0 ? message : message.substring(start + e.origin().description().length() + 2);
-    return QUOTED
-        .matcher(LIBRARY_ADVICE.matcher(bare).replaceFirst(""))
-        .replaceAll("'...'")
-        .strip();
+    String place = e.origin() == null ? "" : e.origin().description() + ": ";
+    return message.replace(place, "").replaceFirst("(?s) ?(?:\\w+\\(|['\"(]).*", " [...]");
   }
 }

@@ -209,12 +209,13 @@ final class HoconIncludes
     // The name is relative if the file is below the main file's folder.
     URI relative = main.toUri().resolve(".").relativize(file);
     String name = Excerpt.of(relative.isOpaque() ? relative.toString() : relative.getPath());
-    boolean isProperties = name.endsWith(".properties");
+    boolean isProperties = file.toString().endsWith(".properties");
     Origin origin =
         new Origin(isProperties ? Syntax.PROPERTIES : Syntax.HOCON, files.size(), name, 0);
     files.add(origin);
     if (!isProperties) {
-      ConfigSyntax syntax = name.endsWith(".json") ? ConfigSyntax.JSON : ConfigSyntax.CONF;
+      ConfigSyntax syntax =
+          file.toString().endsWith(".json") ? ConfigSyntax.JSON : ConfigSyntax.CONF;
       return parse(new Open(file, origin, reader.readText(file, subject)), syntax);
     }
     Map<String, Value> values = PropertiesFile.parse(reader.read(file, subject), origin);

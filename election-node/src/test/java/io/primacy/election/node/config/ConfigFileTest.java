@@ -156,6 +156,7 @@ class ConfigFileTest {
         "health.checks.a.type=ping",
         "elections[0].name=mayor",
         "PRIMACY_OPTS=a",
+        "primacy.elections[0].attributes.host=${HOSTNAME}",
         "%dev.primacy.election.namespace=dev"
       })
   void validPropertiesAreAccepted(String line) throws IOException {
@@ -246,6 +247,9 @@ class ConfigFileTest {
           election.raft.log-dir | hidden\u00A0            | U+00A0
           election.raft.cluster | hidden ! old             | comment
           election.raft.log-dir | hidden,                  | comma
+          election.raft.log-dir | /a"hidden"               | quotes
+          election.raft.tls-keystore-password | "hidden"   | quotes
+          election.raft.tls-keystore-password | "hidden"${A} | quotes
           election.namespace    | hidden // old            | comment
           election.raft.tls-keystore-password | ${hidden}  | was not replaced
           """)

@@ -208,7 +208,14 @@ class NodeConfigTest {
   @Test
   void aSyntaxErrorDoesNotPrintWhatMayBeASecret() throws IOException {
     for (String line :
-        List.of("password = \"hunter2", "password hunter2 }", "pass: \"hunter2\" ]")) {
+        List.of(
+            "password = \"hunter2",
+            "password hunter2 }",
+            "pass: \"hunter2\" ]",
+            "pass = [ab]hunter2",
+            "pass = {a=b}hunter2",
+            "pass = a,b'hunter2",
+            "pass = a[hunter2]b")) {
       String all = String.join("\n", problems("primacy {\n " + line + "\n}\n"));
       assertThat(all).doesNotContain("hunter2");
     }

@@ -21,7 +21,7 @@ final class Misreadings {
   static boolean isPlain(Value value) {
     return value.parsed() instanceof String text
         && (value.origin().syntax() == Syntax.HOCON
-            || (ValueChecks.problem(text).isEmpty() && !endsWithComma(value)));
+            || (ValueChecks.problem(text).isEmpty() && !endsWithComma(value) && !hasQuotes(value)));
   }
 
   /** Returns the text to parse. For a numeric setting, {@code 1e6} stands for {@code 1000000}. */
@@ -47,12 +47,23 @@ final class Misreadings {
         && !(parse(setting, value.text()).orElse("") instanceof Collection)) {
       return Optional.of(key + ": the comma at the end would be part of this value. Remove it.");
     }
+    if (hasQuotes(value) && (setting.isSecret() || !setting.isVerbatim())) {
+      return Optional.of(
+          key
+              + ": in Java properties, the quotes would be part of this value. Remove them, or use a HOCON file.");
+    }
     return ValueChecks.comment(setting, value.text()).map(cure -> key + ": " + cure + ".");
   }
 
   /* As in JSON. A list of servers with ports may end like that, but a path probably should not. */
   private static boolean endsWithComma(Value value) {
     return value.origin().syntax() == Syntax.PROPERTIES && value.text().strip().matches("[^:]*,");
+  }
+
+  /* Matches "app:secret", "app:"${PASSWORD} and /pay"-eu", but no other password with a quote. */
+  private static boolean hasQuotes(Value value) {
+    return value.origin().syntax() == Syntax.PROPERTIES
+        && value.text().strip().matches("(\"[^\"]*\"|/[^\"]*\"[^\"]*\")(\\$\\{[^}]*})?");
   }
 
   private static Optional<String> changedNumber(String key, Setting<?> setting, Value value) {
