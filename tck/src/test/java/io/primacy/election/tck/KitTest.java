@@ -170,7 +170,11 @@ class KitTest {
 
   @Test
   void aFailureOfAStoreRuleStatesCallsResultsRequirementAndWhatToCheck() throws Exception {
-    WriteMutants.all().get(0).select(); // Overwrites existing records.
+    WriteMutants.all().stream()
+        .filter(mutant -> mutant.name().equals("overwrites an existing record with a create"))
+        .findFirst()
+        .orElseThrow()
+        .select();
 
     run(Mutant.Kit.class, "WRITE-2");
 

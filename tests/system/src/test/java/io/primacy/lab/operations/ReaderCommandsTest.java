@@ -223,7 +223,7 @@ class ReaderCommandsTest {
   private Path config(String name, ClusterStore store, Timing timing, String access)
       throws Exception {
     String text =
-        LedgerNode.config(store, "n1", timing, "")
+        LedgerNode.config(store, "n1", timing, "").replaceFirst("(?m)^.*\\bacl = .*\n", "")
             + "primacy.election.zookeeper { "
             + access
             + " }\n";

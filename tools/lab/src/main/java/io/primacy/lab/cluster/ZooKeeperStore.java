@@ -83,7 +83,7 @@ public final class ZooKeeperStore implements ClusterStore {
 
   @Override
   public Map<String, String> settings(String node) {
-    return Map.of("connect", connect());
+    return Map.of("connect", connect(), "acl", "open");
   }
 
   /** The client addresses of all servers, separated by commas. */
