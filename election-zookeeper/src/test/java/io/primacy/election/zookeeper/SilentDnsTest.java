@@ -59,6 +59,7 @@ final class SilentDnsTest {
                 "secure",
                 "connect=" + proxy.connect(),
                 "tls=true",
+                "acl=open",
                 "tls-keystore=" + keys,
                 "tls-keystore-password=" + PASSWORD,
                 "tls-truststore=" + trusted,
