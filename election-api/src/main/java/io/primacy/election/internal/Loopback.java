@@ -1,5 +1,7 @@
 package io.primacy.election.internal;
 
+import static java.util.stream.Collectors.joining;
+
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -12,6 +14,11 @@ import java.util.regex.Pattern;
 public final class Loopback {
 
   private static final Pattern SERVERS = Pattern.compile("[^/?]*//([^/?]*)");
+
+  /** Matches MySQL's forms {@code (host=db,port=1)} and {@code address=(host=db)(port=1)}. */
+  private static final Pattern WITH_KEYS = Pattern.compile("(?:address=)?(?:\\([^()]*\\))++");
+
+  private static final Pattern HOST = Pattern.compile("[(,] *host=([^,)]*)");
 
   private Loopback() {}
 
@@ -28,7 +35,17 @@ public final class Loopback {
   /** Returns whether that holds for each server in a URL. */
   public static boolean isUrl(String url) {
     Matcher servers = SERVERS.matcher(url);
-    return servers.lookingAt()
-        && Arrays.stream(servers.group(1).split(",", -1)).allMatch(Loopback::isAddress);
+    if (!servers.lookingAt()) {
+      return false;
+    }
+    String addresses =
+        WITH_KEYS
+            .matcher(servers.group(1))
+            .replaceAll(keys -> Matcher.quoteReplacement(host(keys.group())));
+    return Arrays.stream(addresses.split(",", -1)).allMatch(Loopback::isAddress);
+  }
+
+  private static String host(String keys) {
+    return HOST.matcher(keys).results().map(found -> found.group(1)).collect(joining(","));
   }
 }
