@@ -113,7 +113,7 @@ class CommonMistakesTest {
           "primacy.x%d = [%s]\n".formatted(i, "${primacy.x%d},".formatted(i - 1).repeat(9)));
     }
 
-    assertThat(problems(text + FILE)).singleElement().asString().contains("repeat each other");
+    assertThat(problems(text + FILE)).singleElement().asString().contains("too many values");
   }
 
   @ParameterizedTest

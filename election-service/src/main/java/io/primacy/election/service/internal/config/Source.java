@@ -154,7 +154,7 @@ public final class Source {
       String reason =
           depth > ConfigLimits.MAX_DEPTH
               ? ConfigLimits.TOO_DEEP + ". Check its brackets, and that it does not contain itself."
-              : "is too large, because its parts repeat each other. Write short values directly.";
+              : "has too many values, counting those that are repeated. Remove some.";
       String section = Excerpt.of(key.replaceFirst("(?s)^([^.]*\\.[^.\\[]*).*", "$1"));
       throw new ConfigurationException(List.of(problems.source().describe(section + " " + reason)));
     }
