@@ -93,9 +93,10 @@ class DatabaseUrlsTest {
     }
   }
 
-  /* The test server's user comes last, so that it replaces the printed one. */
+  /* The test server has no TLS. Its user comes last, so that it replaces the printed one. */
   private static String withOptionsOf(String printed, PostgresServer server) {
-    return server.url().replace("?", printed.substring(printed.indexOf('?')) + "&");
+    String options = printed.substring(printed.indexOf('?')).replaceAll("&ssl\\w+=[^&]*", "");
+    return server.url().replace("?", options + "&");
   }
 
   private static boolean isPostgres(String url) {
