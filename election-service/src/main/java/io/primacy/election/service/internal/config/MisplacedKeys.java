@@ -106,15 +106,15 @@ public final class MisplacedKeys {
 
   /** Returns the correct key for a Primacy setting whose prefix is missing, misspelt or nested. */
   public static Optional<String> intendedKey(String key, Supplier<List<ElectionProvider>> stores) {
+    if (Source.isOurs(key)) {
+      return Optional.empty();
+    }
     String visible = key.replaceAll("[\\p{Cf}\\p{Z}]", "").toLowerCase(Locale.ROOT);
     String dotted = visible.startsWith("primacy_") ? visible.replace('_', '.') : visible;
     String[] parts = dotted.split("\\.", 2);
     boolean isMisspelt = Nearest.to(parts[0], List.of(Source.ROOT)).isPresent();
     String bare =
         isMisspelt ? parts[parts.length - 1] : dotted.replaceFirst("^.*\\.primacy\\.", "");
-    if (Source.isOurs(key)) {
-      return Optional.empty();
-    }
     if (bare.startsWith("election.")) {
       return DeclaredKey.find(bare.substring("election.".length()), stores)
           .map(found -> "primacy.election." + found.key());
