@@ -62,8 +62,9 @@ public final class ServiceConfig {
    *
    * @param settings flat keys, as in {@link java.util.Properties}, or the nested maps and lists of
    *     a HOCON, YAML or JSON parser. Keys may be in any letter case. Keys outside {@code primacy}
-   *     are ignored, unless they are settings that lack this prefix. So are keys outside these
-   *     sections that a framework has made from environment variables, such as {@code PRIMACY_OPTS}
+   *     are ignored, unless they are settings that lack this prefix. Also ignored are keys outside
+   *     these sections that a framework has made from environment variables, such as {@code
+   *     PRIMACY_OPTS}
    * @throws ConfigurationException listing all problems
    */
   public static ServiceConfig parse(Map<?, ?> settings) {

@@ -43,7 +43,7 @@ final class FirstCampaign {
   private boolean wasRefused;
   private long undecidedUntil = Timer.NEVER;
 
-  /** Lets this node join whoever leads. */
+  /** Lets this node campaign, no matter which application leads. */
   void skip() {
     isOver = true;
   }
