@@ -25,15 +25,6 @@ rules:
     resources: [leases]
     verbs: [get, list, watch]
 ---
-# Only for the command that earlier releases print after etcd was restored.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: { name: primacy-administrator }
-rules:
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get, list, watch, create, patch, delete]
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: { name: payments-elections }

@@ -228,7 +228,7 @@ final class FailuresTest {
   }
 
   @Test
-  void theCommandOfAnEarlierReleaseEndsTheRecoveryOfARestoredBackup() throws Exception {
+  void hintsContinueAfterTheRecoveryOfARestoredBackup() throws Exception {
     long first = commit(store, 0, "one");
     processes.stop();
     copy(server.data(), directory.resolve("backup"));
@@ -254,12 +254,12 @@ final class FailuresTest {
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     Stores.join(Stores.inspect(store).save(new byte[] {1}));
-    accept(last + 10_000_000_000L);
+    Stores.join(Stores.inspect(store).finish(last + 10_000_000_000L));
     assertEquals(Optional.empty(), Stores.inspect(store).findings().cause());
     hints.clear();
 
-    assertEquals("none", text(read(store)));
-    long next = commit(store, 0, "new");
+    assertEquals("one", text(read(store)));
+    long next = commit(store, read(store).orElseThrow().version(), "new");
     assertThat(next).isGreaterThan(last);
     // The server is silent about all versions before the one at which a watch continues.
     Stores.await("hint after the restoration").until(() -> !hints.isEmpty());
@@ -282,19 +282,6 @@ final class FailuresTest {
       version = newer;
     } while (!hints.contains(version) && ++attempts < 10);
     assertThat(hints).contains(version);
-  }
-
-  /* What earlier releases print, with the Role for that. No leader runs, so it need not wait. */
-  private void accept(long added) throws Exception {
-    server.shell(
-        """
-        kubectl create rolebinding alice --role=primacy-administrator --user=alice
-        until kubectl auth can-i delete leases --as=alice; do sleep 0.1; done
-        kubectl() { command kubectl --as=alice "$@"; }
-        kubectl annotate --overwrite lease -l primacy.io/versions=default primacy.io/added-to-versions=%d
-        kubectl delete lease -l primacy.io/namespace=default
-        """
-            .formatted(added));
   }
 
   private static void copy(Path from, Path to) throws IOException {

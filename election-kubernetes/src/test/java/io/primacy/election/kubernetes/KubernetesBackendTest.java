@@ -232,7 +232,7 @@ final class KubernetesBackendTest {
   }
 
   @Test
-  void theCommandOfAnEarlierReleaseEndsARecoveryWhenItHasDeletedTheRecords() {
+  void raisingTheOffsetAndDeletingTheRecordsByHandEndsNoRefusal() {
     long first = commit(store, 0, "one");
     var backup = kubernetes.backup();
     int atBackup = kubernetes.version();
@@ -251,16 +251,9 @@ final class KubernetesBackendTest {
 
     String added = Long.toString(second + 10_000_000_000L);
     kubernetes.annotate(LeaseObject.name("default"), LeaseObject.OFFSET_ANNOTATION, added);
-    assertThat(Stores.inspect(store).findings().cause()).as("the old leader may lead").isPresent();
-    Stores.join(Stores.inspect(store).save(new byte[] {1}));
     kubernetes.delete(NAME);
-    assertThat(Stores.inspect(store).findings().cause()).isPresent();
-    kubernetes.delete(LeaseObject.markerName("default"));
-    assertEquals(Optional.empty(), Stores.inspect(store).findings().cause());
 
-    long next = commit(store, 0, "new");
-    assertThat(next).isGreaterThan(second);
-    assertEquals(next, read(store).orElseThrow().version());
-    assertThat(commit(store, next, "newer")).isGreaterThan(next);
+    assertThat(Stores.inspect(store).findings().cause()).isPresent();
+    assertTrue(cause(write(store, 0, "wrong")).isRefusal());
   }
 }

@@ -51,7 +51,7 @@ final class ClientVersion {
       new Library(
               "Netty",
               "io.netty:netty-handler",
-              "4.1 and netty-transport-native-epoll",
+              "4.2 and netty-transport-classes-epoll",
               ClientVersion.class)
           .require(() ->
               List.of(

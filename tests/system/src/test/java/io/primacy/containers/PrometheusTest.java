@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.operate.Situation;
 import java.io.IOException;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks the alert rules and the metrics of a node with promtool. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -46,7 +46,7 @@ class PrometheusTest {
     String dashboard = Files.readString(RULES.resolveSibling("grafana-dashboard.json"));
     ObjectNode file = Json.object();
     ArrayNode rules = file.putArray("groups").addObject().put("name", "panels").putArray("rules");
-    for (String query : Json.parse(dashboard).orElseThrow().findValuesAsText("expr")) {
+    for (String query : Json.parse(dashboard).orElseThrow().findValuesAsString("expr")) {
       rules
           .addObject()
           .put("record", "panel" + rules.size())

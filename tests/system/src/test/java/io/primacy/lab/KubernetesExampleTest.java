@@ -3,12 +3,7 @@ package io.primacy.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
@@ -31,6 +26,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks the example manifests. Kubernetes must know every field, because it either ignores an
@@ -49,16 +51,18 @@ class KubernetesExampleTest {
 
   /** The classes of the API collect unknown fields. Here, they are errors. */
   private static final ObjectMapper STRICT =
-      new ObjectMapper()
-          .setAnnotationIntrospector(
+      JsonMapper.builder()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .annotationIntrospector(
               new JacksonAnnotationIntrospector() {
                 private static final long serialVersionUID = 1L;
 
                 @Override
-                public Boolean hasAnySetter(Annotated member) {
+                public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
                   return false;
                 }
-              });
+              })
+          .build();
 
   private static List<KubernetesResource> read(String text) {
     List<KubernetesResource> resources = new ArrayList<>();
@@ -148,10 +152,8 @@ class KubernetesExampleTest {
     for (String field :
         List.of("periodSeconds", "maxSkew", "secretKeyRef", "maxUnavailable: 1\n")) {
       assertThat(text).contains(field);
-      IllegalArgumentException refused =
-          assertThrows(
-              IllegalArgumentException.class, () -> read(text.replace(field, "x" + field)), field);
-      assertTrue(refused.getCause() instanceof UnrecognizedPropertyException, refused::toString);
+      assertThrows(
+          UnrecognizedPropertyException.class, () -> read(text.replace(field, "x" + field)), field);
     }
   }
 }

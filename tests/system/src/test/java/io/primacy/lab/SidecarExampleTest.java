@@ -3,8 +3,6 @@ package io.primacy.lab;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.node.Main;
 import io.primacy.election.node.config.NodeConfig;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The health check and the readiness probes of examples/kubernetes/sidecar.yaml. */
 class SidecarExampleTest {
@@ -67,7 +67,7 @@ class SidecarExampleTest {
   @BeforeEach
   void readManifest() throws IOException {
     JsonNode resources = parse(Files.readString(EXAMPLES.resolve("sidecar.yaml")));
-    config = resources.at("/0/data/node.conf").asText().replace("${POD_IP}", "192.0.2.1");
+    config = resources.at("/0/data/node.conf").asString().replace("${POD_IP}", "192.0.2.1");
     pod = resources.at("/1/spec/template/spec");
     minReadySeconds = resources.requiredAt("/1/spec/minReadySeconds").asInt();
   }
@@ -90,7 +90,7 @@ class SidecarExampleTest {
 
   @Test
   void theProgramsProbeUsesThePathOfTheHealthCheck() {
-    String path = pod.at("/containers/0/readinessProbe/httpGet/path").asText();
+    String path = pod.at("/containers/0/readinessProbe/httpGet/path").asString();
 
     assertThat(config).contains(":8080" + path + "\"");
   }
@@ -181,7 +181,7 @@ class SidecarExampleTest {
   }
 
   private HttpResponse<String> probe(Sidecar sidecar) throws IOException, InterruptedException {
-    String path = pod.requiredAt(PROBE + "/httpGet/path").asText();
+    String path = pod.requiredAt(PROBE + "/httpGet/path").asString();
     URI uri = URI.create("http://127.0.0.1:" + sidecar.port() + path);
     return HTTP.send(
         HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(1)).build(),

@@ -3,8 +3,6 @@ package io.primacy.lab;
 import static java.util.Locale.ROOT;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import java.io.IOException;
@@ -20,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The reports of the compatibility kit for several backends, side by side. The pages contain
@@ -335,25 +335,25 @@ final class TckComparison {
     static KitReport read(Path file) throws IOException {
       JsonNode json =
           Json.parse(Files.readString(file))
-              .filter(node -> node.path("rules").isArray() && node.path("status").isTextual())
+              .filter(node -> node.path("rules").isArray() && node.path("status").isString())
               .orElseThrow(() ->
                   new IOException(
                       file + " is not a report of the compatibility kit. Run the kit again."));
       Map<String, Rule> rules = new LinkedHashMap<>();
       for (JsonNode rule : json.path("rules")) {
         rules.put(
-            rule.path("id").asText(),
+            rule.path("id").asString(),
             new Rule(
-                rule.path("title").asText(),
-                rule.path("verdict").asText(),
-                rule.path("detail").asText(),
+                rule.path("title").asString(),
+                rule.path("verdict").asString(),
+                rule.path("detail").asString(),
                 rule.path("leaseFactor").asDouble(1), // Reports of earlier kits lack these fields.
                 rule.path("limitFactor").asDouble(1),
                 elements(rule.path("repetitions"))));
       }
       return new KitReport(
-          json.path("provider").asText(),
-          json.path("status").asText(),
+          json.path("provider").asString(),
+          json.path("status").asString(),
           elements(json.path("capabilities")),
           texts(json.path("about")),
           rules);
@@ -361,13 +361,13 @@ final class TckComparison {
 
     private static List<String> elements(JsonNode array) {
       List<String> texts = new ArrayList<>();
-      array.forEach(element -> texts.add(element.asText()));
+      array.forEach(element -> texts.add(element.asString()));
       return texts;
     }
 
     private static Map<String, String> texts(JsonNode object) {
       Map<String, String> texts = new TreeMap<>();
-      object.properties().forEach(e -> texts.put(e.getKey(), e.getValue().asText()));
+      object.properties().forEach(e -> texts.put(e.getKey(), e.getValue().asString()));
       return texts;
     }
   }

@@ -54,7 +54,7 @@ final class PrometheusServer implements AutoCloseable {
     try (InputStream answer = uri.toURL().openStream()) {
       return Json.parse(new String(answer.readAllBytes(), UTF_8))
           .orElseThrow()
-          .findValuesAsText(label);
+          .findValuesAsString(label);
     }
   }
 

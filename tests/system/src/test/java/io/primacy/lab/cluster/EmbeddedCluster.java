@@ -3,7 +3,6 @@ package io.primacy.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.wire.FreePorts;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /** Two nodes and a witness with an embedded store, and the leaderships that the nodes report. */
 public final class EmbeddedCluster implements AutoCloseable {
@@ -218,7 +218,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (runs.get(name) != run) {
       return; // The process was killed in the meantime.
     }
-    switch (event.path("event").asText()) {
+    switch (event.path("event").asString()) {
       case "candidate", "votes" -> ready.add(name);
       case "waiting" -> ready.remove(name);
       case "ended" -> leading.remove(name);

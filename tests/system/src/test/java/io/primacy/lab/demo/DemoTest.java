@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.kubernetes.KubernetesServer;
 import io.primacy.lab.Main;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The command {@code demo} as a process. The demo allows one failover only half a second, so no
@@ -71,7 +71,7 @@ class DemoTest {
     assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
     JsonNode result = lines.get(lines.size() - 1);
     assertEquals(0, demo.exitValue(), () -> explain(result));
-    assertEquals("result", result.path("event").asText());
+    assertEquals("result", result.path("event").asString());
     assertEquals(Scenario.FAULTS.size(), result.path("acts").size());
     for (JsonNode scenario : result.path("acts")) {
       assertTrue(scenario.path("held").asBoolean(), scenario::toPrettyString);

@@ -66,7 +66,7 @@ class ExecTest {
   void theProgramEndsBeforeItRunsOnTheOtherNode() throws Exception {
     SupervisedNode a = start("n1");
     Line first = a.awaitStart(0, "program-ready");
-    String pid = a.awaitStart(0, "program-started").details().path("pid").asText();
+    String pid = a.awaitStart(0, "program-started").details().path("pid").asString();
     String environment = Files.readString(Path.of("/proc", pid, "environ"));
     assertThat(environment).contains("PRIMACY_NODE=n1");
     assertThat(environment).doesNotContain(SupervisedNode.SECRET);
@@ -103,7 +103,7 @@ class ExecTest {
 
     b.awaitStart(0, "program-ready");
     assertEquals(137, a.awaitStart(from, "program-ended").number("exitCode"));
-    assertEquals("not eligible", a.await(from, "ended").details().path("reason").asText());
+    assertEquals("not eligible", a.await(from, "ended").details().path("reason").asString());
     a.awaitStart(from, "check-passed"); // After a pause, it can lead again.
     assertEquals(List.of(), program.overlaps());
   }
@@ -279,7 +279,7 @@ class ExecTest {
 
   /* Not when this process read it, because each node has its own thread for that. */
   private static Instant printed(Line event) {
-    return Instant.parse(event.details().path("at").asText());
+    return Instant.parse(event.details().path("at").asString());
   }
 
   private static void awaitStatus(int expected, int port, String path) throws Exception {

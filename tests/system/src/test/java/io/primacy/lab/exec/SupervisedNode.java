@@ -1,6 +1,5 @@
 package io.primacy.lab.exec;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.testing.Processes;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** The process of a supervisor with its node, and the events that both print. */
 final class SupervisedNode implements AutoCloseable {
@@ -36,7 +36,7 @@ final class SupervisedNode implements AutoCloseable {
   /** An event, and the monotonic time at which this process read it. */
   record Line(long at, JsonNode details) {
     String event() {
-      return details.path("event").asText();
+      return details.path("event").asString();
     }
 
     long number(String key) {

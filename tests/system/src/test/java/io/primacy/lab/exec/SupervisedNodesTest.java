@@ -80,7 +80,7 @@ class SupervisedNodesTest {
     a.child().destroyForcibly();
 
     assertThat(b.await(fromB, "leads").number("token")).isGreaterThan(before);
-    assertEquals("closed", a.await(fromA, "session-closed").details().path("outcome").asText());
+    assertEquals("closed", a.await(fromA, "session-closed").details().path("outcome").asString());
     assertEquals(137, a.await(fromA, "died").number("exitCode"));
 
     // The restarted node is a candidate and can take over in the same way.
@@ -88,7 +88,7 @@ class SupervisedNodesTest {
     int restarted = a.position();
     b.child().destroyForcibly();
     a.await(restarted, "leads");
-    assertEquals("closed", b.await(fromB, "session-closed").details().path("outcome").asText());
+    assertEquals("closed", b.await(fromB, "session-closed").details().path("outcome").asString());
   }
 
   @Test

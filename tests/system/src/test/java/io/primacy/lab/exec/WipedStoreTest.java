@@ -70,7 +70,7 @@ class WipedStoreTest {
       child.destroyForcibly();
 
       Line reaped = a.await(from, "session-closed", line -> line.number("pid") == child.pid());
-      assertEquals("closed", reaped.details().path("outcome").asText());
+      assertEquals("closed", reaped.details().path("outcome").asString());
       a.await(from, "leads");
       assertEquals(1, count(a, before, "session-unreadable"), "reported once");
     }

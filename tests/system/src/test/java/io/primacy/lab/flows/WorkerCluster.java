@@ -3,7 +3,6 @@ package io.primacy.lab.flows;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.wire.FreePorts;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three processes with the manual's shard worker, and their store. An embedded store runs inside

@@ -2,8 +2,6 @@ package io.primacy.lab.inventory;
 
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
@@ -19,6 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The settings of a configuration file and of Spring Boot.
@@ -88,8 +88,8 @@ final class ConfigurationKeys {
   static Set<Entry> ofSpring(Path metadata) throws IOException {
     Set<Entry> entries = new TreeSet<>();
     for (JsonNode property : new ObjectMapper().readTree(metadata.toFile()).path("properties")) {
-      String type = property.path("type").asText().replaceAll("\\w+\\.", "");
-      entries.add(new Entry("Spring Boot", property.path("name").asText() + ": " + type));
+      String type = property.path("type").asString().replaceAll("\\w+\\.", "");
+      entries.add(new Entry("Spring Boot", property.path("name").asString() + ": " + type));
     }
     return entries;
   }
@@ -98,7 +98,7 @@ final class ConfigurationKeys {
     Answer answer = Commands.run("status", "--json", "--config", file.toString());
     List<String> problems = new ArrayList<>();
     Json.parse(answer.out())
-        .ifPresent(error -> error.path("problems").forEach(each -> problems.add(each.asText())));
+        .ifPresent(error -> error.path("problems").forEach(each -> problems.add(each.asString())));
     return problems;
   }
 

@@ -1,11 +1,11 @@
 package io.primacy.lab.inventory;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** The fields of JSON documents with their types: {@code elections[].token: number}. */
 final class JsonFields {

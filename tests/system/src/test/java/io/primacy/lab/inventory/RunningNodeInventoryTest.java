@@ -2,7 +2,6 @@ package io.primacy.lab.inventory;
 
 import static io.primacy.testing.Await.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.primacy.election.Elections;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares the output of running nodes with the inventory of what users can depend on. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -1,6 +1,5 @@
 package io.primacy.lab.inventory;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The endpoint of the actuator. It needs nothing of Spring Boot to describe a node, and Spring Boot

@@ -222,7 +222,7 @@ class ChangeVotersTest {
         line ->
             Json.parse(line)
                 .ifPresent(event -> {
-                  String name = event.path("event").asText();
+                  String name = event.path("event").asString();
                   cluster.timeline().add(at -> new Timeline.NodeEvent(at, voter, name, event));
                   if (name.equals("votes") || name.equals("candidate")) {
                     ready.add(voter);

@@ -3,7 +3,6 @@ package io.primacy.lab.operations;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
 import io.primacy.lab.ClusterLogs;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** Moves two nodes between real stores, while their leader appends to a ledger with a fence. */
 @Timeout(3600)
@@ -139,7 +139,7 @@ class MoveTest {
     timeline.awaitAppends(
         timeline.size(), "the standby leads", LIMIT, e -> !e.node().equals(leader.name()), APPENDS);
     assertThat(lastEntry().token()).isGreaterThan(token);
-    assertThat(status().path("move").path("phase").asText()).isEqualTo("moving");
+    assertThat(status().path("move").path("phase").asString()).isEqualTo("moving");
     assertThat(run("move", "--yes")).contains("completes the interrupted move");
     finish(move);
     assertThat(tokens()).hasSize(1000);
@@ -236,7 +236,7 @@ class MoveTest {
   }
 
   private void finish(ClusterMove move) throws Exception {
-    assertThat(status().path("move").path("phase").asText()).isEqualTo("moved");
+    assertThat(status().path("move").path("phase").asString()).isEqualTo("moved");
     move.restartWithNewStore(standbyFirst());
     for (ClusterProcess server : move.from().processes()) {
       server.kill(LIMIT);
@@ -271,7 +271,7 @@ class MoveTest {
   private Map<String, Long> tokens() {
     Map<String, Long> tokens = new TreeMap<>();
     for (JsonNode election : status().path("elections")) {
-      tokens.put(election.path("election").asText(), election.path("token").asLong());
+      tokens.put(election.path("election").asString(), election.path("token").asLong());
     }
     return tokens;
   }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Timing;
@@ -45,6 +43,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The status page in Chromium. Needs the commands chromium and chromedriver. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -229,7 +229,7 @@ class StatusPageBrowserTest {
           .add("--headless=new")
           .add("--no-sandbox") // Otherwise it refuses to run as root.
           .add("--window-size=1280,1000");
-      session = "/session/" + begin(wanted).path("sessionId").asText();
+      session = "/session/" + begin(wanted).path("sessionId").asString();
     }
 
     private JsonNode begin(ObjectNode wanted) throws IOException, InterruptedException {
@@ -246,7 +246,7 @@ class StatusPageBrowserTest {
     String evaluate(String expression) throws IOException, InterruptedException {
       ObjectNode script = Json.object().put("script", "return " + expression);
       script.putArray("args");
-      return call(session + "/execute/sync", script).asText();
+      return call(session + "/execute/sync", script).asString();
     }
 
     void await(String condition) throws IOException, InterruptedException {
@@ -273,7 +273,7 @@ class StatusPageBrowserTest {
       ObjectNode command = Json.object().put("cmd", "Page.captureScreenshot");
       command.putObject("params").put("captureBeyondViewport", true);
       return Base64.getDecoder()
-          .decode(call(session + "/goog/cdp/execute", command).path("data").asText());
+          .decode(call(session + "/goog/cdp/execute", command).path("data").asString());
     }
 
     /** What the browser reported, for example a script that the headers forbid. */

@@ -128,7 +128,7 @@ class TakenPortTest {
       while (!reason.contains("taken")) {
         String line = lines.readLine();
         assertTrue(line != null, () -> "The witness ended. See its log.");
-        reason = Json.parse(line).orElseThrow().path("reason").asText();
+        reason = Json.parse(line).orElseThrow().path("reason").asString();
       }
       assertThat(reason)
           .contains("its port " + own + " is taken")

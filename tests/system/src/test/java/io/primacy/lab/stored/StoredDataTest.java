@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
@@ -50,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.ds.PGSimpleDataSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * This build opens what released versions have stored. The script {@code stored/write} writes the
@@ -177,7 +177,7 @@ class StoredDataTest {
 
   private static JsonNode ledger(String status) {
     JsonNode elections = Json.parse(status).orElseThrow().path("elections");
-    assertEquals("ledger", elections.path(0).path("election").asText(), status);
+    assertEquals("ledger", elections.path(0).path("election").asString(), status);
     return elections.path(0);
   }
 

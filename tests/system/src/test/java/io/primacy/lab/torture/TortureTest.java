@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.lab.Main;
 import io.primacy.lab.cluster.Cluster;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The command {@code torture} as a process. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -49,7 +49,7 @@ class TortureTest {
     assertTrue(torture.waitFor(120, TimeUnit.SECONDS));
     JsonNode result = lines.get(lines.size() - 1);
     assertEquals(0, torture.exitValue(), result::toPrettyString);
-    assertEquals("result", result.path("event").asText());
+    assertEquals("result", result.path("event").asString());
     assertThat(result.path("elections").asInt())
         .as(result::toPrettyString)
         .isGreaterThanOrEqualTo(2);
@@ -69,7 +69,7 @@ class TortureTest {
     assertEquals(0, torture.exitValue(), lines::toString);
     assertTrue(
         lines.stream()
-            .filter(line -> line.path("event").asText().equals("window"))
+            .filter(line -> line.path("event").asString().equals("window"))
             .anyMatch(window -> window.path("leader_lease_ms").asLong() < 2 * LEASE_MILLIS),
         lines::toString);
   }
@@ -77,12 +77,12 @@ class TortureTest {
   /* The number of windows that differ from the schedule. There must be at least two windows. */
   private static long differences(FaultSchedule schedule, List<JsonNode> lines) {
     List<JsonNode> windows =
-        lines.stream().filter(line -> line.path("event").asText().equals("window")).toList();
+        lines.stream().filter(line -> line.path("event").asString().equals("window")).toList();
     assertThat(windows.size()).as(windows::toString).isGreaterThanOrEqualTo(2);
     return windows.stream()
         .filter(window -> {
           List<String> faults = new ArrayList<>();
-          window.path("faults").forEach(fault -> faults.add(fault.path("fault").asText()));
+          window.path("faults").forEach(fault -> faults.add(fault.path("fault").asString()));
           int number = window.path("number").asInt();
           return !faults.equals(
               schedule.window(number).faults().stream().map(Fault::text).toList());

@@ -77,7 +77,7 @@ final class SupervisedParticipant extends Participant {
 
   @Override
   void receive(String line, long at) {
-    String event = Json.parse(line).map(json -> json.path("event").asText()).orElse("");
+    String event = Json.parse(line).map(json -> json.path("event").asString()).orElse("");
     if (event.equals("candidate") && --missingCandidacies == 0) {
       setCandidate(true);
     } else if (event.equals("leads")) {

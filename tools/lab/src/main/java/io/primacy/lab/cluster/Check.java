@@ -102,7 +102,7 @@ public record Check(String claim, boolean held, String found) {
     Set<String> missing =
         Timeline.only(events, Timeline.NodeEvent.class)
             .filter(event -> event.name().equals("appended"))
-            .map(event -> event.details().path("id").asText())
+            .map(event -> event.details().path("id").asString())
             .collect(Collectors.toCollection(TreeSet::new));
     int reported = missing.size();
     ledger.forEach(entry -> missing.remove(entry.id()));

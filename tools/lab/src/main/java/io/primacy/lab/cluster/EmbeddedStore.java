@@ -169,7 +169,7 @@ public final class EmbeddedStore implements ClusterStore {
                   command,
                   line -> {
                     printed.countDown();
-                    Json.parse(line).ifPresent(event -> follow(event.path("event").asText()));
+                    Json.parse(line).ifPresent(event -> follow(event.path("event").asString()));
                   });
             });
     witness.start();

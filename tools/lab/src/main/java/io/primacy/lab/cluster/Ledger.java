@@ -1,7 +1,5 @@
 package io.primacy.lab.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A file that several processes append to, protected by fencing tokens. It accepts an append only
@@ -48,16 +48,16 @@ public final class Ledger implements AutoCloseable {
       if (!json.path("sequence").canConvertToLong()
           || !json.path("token").canConvertToLong()
           || !json.path("highest").canConvertToLong()
-          || !json.path("node").isTextual()
-          || !json.path("id").isTextual()) {
+          || !json.path("node").isString()
+          || !json.path("id").isString()) {
         throw new IOException("Ledger " + file + " contains an invalid line: " + line);
       }
       return new Entry(
           json.path("sequence").longValue(),
           json.path("token").longValue(),
           json.path("highest").longValue(),
-          json.path("node").textValue(),
-          json.path("id").textValue());
+          json.path("node").stringValue(),
+          json.path("id").stringValue());
     }
   }
 

@@ -2,9 +2,6 @@ package io.primacy.lab.cluster;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import java.io.BufferedReader;
@@ -27,6 +24,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs operator commands in one separate process, which avoids starting a JVM for each command. */
 public final class Operator {
@@ -84,7 +84,7 @@ public final class Operator {
           "'" + command + "' did not end within " + Timeline.text(limit) + ".");
     }
     int exitCode = result.path("exitCode").asInt();
-    String output = result.path("output").asText().strip();
+    String output = result.path("output").asString().strip();
     timeline.add(at -> new Timeline.CommandEnded(at, started, exitCode, resultIn(output)));
     if (exitCode != ExitCode.OK) {
       throw new ClusterException(
@@ -121,7 +121,7 @@ public final class Operator {
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (String line = requests.readLine(); line != null; line = requests.readLine()) {
         List<String> arguments = new ArrayList<>();
-        Json.parse(line).orElseThrow().path("arguments").forEach(a -> arguments.add(a.asText()));
+        Json.parse(line).orElseThrow().path("arguments").forEach(a -> arguments.add(a.asString()));
         StringWriter output = new StringWriter();
         primacy.setOut(new PrintWriter(output)).setErr(new PrintWriter(output));
         int exitCode = primacy.execute(arguments.toArray(String[]::new));

@@ -120,7 +120,7 @@ final class Demo {
     String address =
         Timeline.only(timeline.events(), Timeline.NodeEvent.class)
             .filter(event -> event.node().equals(node) && event.name().equals("http"))
-            .map(event -> "http://" + event.details().path("address").asText() + "/")
+            .map(event -> "http://" + event.details().path("address").asString() + "/")
             .findFirst()
             .orElseThrow(() -> new ClusterException(node + " has no status page."));
     String system = System.getProperty("os.name");

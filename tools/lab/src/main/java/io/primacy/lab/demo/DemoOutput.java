@@ -1,8 +1,5 @@
 package io.primacy.lab.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import io.primacy.lab.cluster.Check;
@@ -26,6 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the demo while it runs, as text or as JSON. Events arrive on several threads. */
 abstract class DemoOutput {
@@ -154,16 +154,16 @@ abstract class DemoOutput {
       case "ended" ->
           line(
               event.node(),
-              "no longer leads" + token + ": " + details.path("reason").asText(),
+              "no longer leads" + token + ": " + details.path("reason").asString(),
               Style.PLAIN);
       case "http" ->
           line(
               event.node(),
-              "shows its status page at http://" + details.path("address").asText() + "/",
+              "shows its status page at http://" + details.path("address").asString() + "/",
               Style.PLAIN);
       // A node that stops cleanly closes its own session, which is not worth a line.
       case "session-closed" ->
-          details.path("outcome").asText().equals("closed")
+          details.path("outcome").asString().equals("closed")
               ? line(
                   event.node(),
                   "its supervisor tells the other node, "
@@ -172,9 +172,10 @@ abstract class DemoOutput {
                   Style.PLAIN)
               : Optional.empty();
       case "broken" ->
-          line(event.node(), "FAILS: " + details.path("message").asText(), Style.PROBLEM);
+          line(event.node(), "FAILS: " + details.path("message").asString(), Style.PROBLEM);
       case "error" ->
-          line(event.node(), "FAILS: " + details.path("problems").path(0).asText(), Style.PROBLEM);
+          line(
+              event.node(), "FAILS: " + details.path("problems").path(0).asString(), Style.PROBLEM);
       default -> Optional.empty();
     };
   }

@@ -173,7 +173,7 @@ record ScenarioEvents(List<Event> before, List<Event> during) {
     Optional<String> outcome =
         Timeline.only(during, NodeEvent.class)
             .filter(event -> event.node().equals(leader) && event.name().equals("session-closed"))
-            .map(event -> event.details().path("outcome").asText())
+            .map(event -> event.details().path("outcome").asString())
             .findFirst();
     return new Check(
         "the supervisor closed the leader's session",

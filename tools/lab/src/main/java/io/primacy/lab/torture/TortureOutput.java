@@ -1,7 +1,5 @@
 package io.primacy.lab.torture;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import io.primacy.lab.cluster.Timeline;
@@ -13,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints a run while it takes place, as text or as JSON. */
 interface TortureOutput {

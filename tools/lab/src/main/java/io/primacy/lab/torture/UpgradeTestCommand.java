@@ -2,7 +2,6 @@ package io.primacy.lab.torture;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Plural;
 import io.primacy.election.node.console.ExitCode;
@@ -40,6 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The command {@code upgrade-test}: performs a rolling upgrade from an earlier build to this one,
@@ -255,7 +255,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
         for (JsonNode directive : election.path("directives")) {
           directives.add(
               Stream.of("kind", "node", "priority", "by", "reason", "at")
-                  .map(field -> directive.path(field).asText())
+                  .map(field -> directive.path(field).asString())
                   .collect(Collectors.joining(" ")));
         }
       }

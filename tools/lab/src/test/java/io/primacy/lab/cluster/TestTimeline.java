@@ -1,11 +1,11 @@
 package io.primacy.lab.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Creates the events of a scenario without any process. All times are in milliseconds. */
 public final class TestTimeline {

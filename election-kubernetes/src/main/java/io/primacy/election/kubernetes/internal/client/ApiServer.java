@@ -108,7 +108,7 @@ public final class ApiServer {
     return access()
         .credentials()
         .describePendingLogin()
-        .orElse("check " + access().routes().get(0) + ".");
+        .orElse("check " + access().route() + "." + access().route().proxyAdvice());
   }
 
   /**

@@ -14,40 +14,24 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each request to the API server its {@link Route}, credentials and HTTP client. Thread-safe;
  * only {@link #prepare} blocks.
  *
- * <p>Credentials and certificates are read again after a failure. The server and the namespace
- * never change, whatever the files say later: a node that moved could lead at the same time as one
- * of its former peers.
+ * <p>Credentials and certificates are read again after a failure. The route and the namespace never
+ * change, whatever the files say later: a node that moved could lead at the same time as one of its
+ * former peers.
  */
 final class ServerLink {
 
   private static final Logger LOG = System.getLogger("io.primacy.election.kubernetes.ServerLink");
-
-  /*
-   * How long to wait before also trying the next route. Waiting for a failure would be too slow,
-   * because firewalls often drop packets silently.
-   */
-  private static final Duration HEAD_START = Duration.ofSeconds(1);
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
   /** The headers of one request, and the HTTP client that must send it. */
   record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient httpClient) {
@@ -58,13 +42,11 @@ final class ServerLink {
     }
   }
 
-  /** The result of trying a route. */
-  private record Probe(Route route, Optional<String> failureReason) {}
-
   private final Supplier<Access> source;
   private final SharedRun<Access> accessRefresh = new SharedRun<>(this::refreshAccess);
   private final AtomicBoolean needsConfigReload = new AtomicBoolean();
-  private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
+  private final Object tunnelLock = new Object();
+  private volatile @Nullable Tunnel tunnel; // Replaced only under the lock.
   private volatile Access access;
   // Keeps the client from being garbage collected, since the shared cache refers to it weakly.
   private volatile SharedHttpClient httpClient;
@@ -86,13 +68,11 @@ final class ServerLink {
     return access;
   }
 
-  /** Prepares a request. This may read files, run an exec plugin and probe routes. */
+  /** Prepares a request. This may read files and run an exec plugin. */
   Prepared prepare() throws IOException {
-    // Several routes mean that none has been chosen yet.
-    Access current =
-        needsConfigReload.get() || access.routes().size() > 1 ? accessRefresh.get() : access;
+    Access current = needsConfigReload.get() ? accessRefresh.get() : access;
     Optional<String> token = current.credentials().token();
-    Prepared prepared = prepare(current.routes().get(0), current.credentials().tls(current.tls()));
+    Prepared prepared = prepare(current.route(), current.credentials().tls(current.tls()));
     current
         .headers()
         .forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
@@ -113,9 +93,9 @@ final class ServerLink {
     Optional<InetSocketAddress> proxy =
         route.proxy().map(url -> InetSocketAddress.createUnresolved(url.getHost(), url.getPort()));
     if (route.needsTunnel()) {
-      Tunnel tunnel = tunnel(route);
-      request.header(Tunnel.KEY_HEADER, tunnel.key());
-      proxy = Optional.of(tunnel.address());
+      Tunnel open = openTunnel();
+      request.header(Tunnel.KEY_HEADER, open.key());
+      proxy = Optional.of(open.address());
     }
     SharedHttpClient chosen = httpClient;
     try {
@@ -130,17 +110,17 @@ final class ServerLink {
     return new Prepared(route, request, chosen);
   }
 
-  private Tunnel tunnel(Route route) throws IOException {
-    synchronized (tunnels) {
+  private Tunnel openTunnel() throws IOException {
+    synchronized (tunnelLock) {
       if (closed) {
         throw new IOException("the store is closed.");
       }
-      Tunnel tunnel = tunnels.get(route);
-      if (tunnel == null || tunnel.isClosed()) {
-        tunnel = new Tunnel(route, () -> access.tls());
-        tunnels.put(route, tunnel);
+      Tunnel open = tunnel;
+      if (open == null || open.isClosed()) {
+        open = new Tunnel(access.route(), () -> access.tls());
+        tunnel = open;
       }
-      return tunnel;
+      return open;
     }
   }
 
@@ -158,16 +138,9 @@ final class ServerLink {
     needsConfigReload.set(true);
   }
 
-  private Access refreshAccess() throws IOException, InterruptedException {
+  private Access refreshAccess() {
     if (needsConfigReload.getAndSet(false)) {
       reload();
-    }
-    if (access.routes().size() > 1) {
-      Route chosen = chooseRoute(access.routes());
-      if (!chosen.equals(access.routes().get(0))) {
-        LOG.log(Level.INFO, "Kubernetes answers at {0}, not at {1}", chosen, access.server());
-      }
-      access = access.with(List.of(chosen), access.credentials());
     }
     return access;
   }
@@ -185,10 +158,9 @@ final class ServerLink {
       LOG.log(Level.DEBUG, "The previous credentials stay in use: {0}", e.getMessage());
       return;
     }
-    if (reloaded.namespace().equals(old.namespace())
-        && reloaded.routes().stream().map(Route::server).anyMatch(old.server()::equals)) {
+    if (reloaded.namespace().equals(old.namespace()) && reloaded.server().equals(old.server())) {
       boolean isSame = old.credentials().isSameAs(reloaded.credentials());
-      access = reloaded.with(old.routes(), isSame ? old.credentials() : reloaded.credentials());
+      access = reloaded.with(old.route(), isSame ? old.credentials() : reloaded.credentials());
       if (!isSame) {
         old.credentials().close();
       }
@@ -202,64 +174,21 @@ final class ServerLink {
     }
   }
 
-  /* Returns the first route on which a server with the right certificate answers. */
-  private Route chooseRoute(List<Route> routes) throws IOException, InterruptedException {
-    BlockingQueue<Probe> results = new LinkedBlockingQueue<>();
-    List<CompletableFuture<?>> started = new ArrayList<>();
-    List<String> problems = new ArrayList<>();
-    try {
-      while (problems.size() < routes.size() && !closed) {
-        if (started.size() < routes.size()) {
-          started.add(probe(routes.get(started.size()), results));
-        }
-        boolean isLast = started.size() == routes.size();
-        Probe result =
-            results.poll((isLast ? PROBE_TIMEOUT : HEAD_START).toNanos(), TimeUnit.NANOSECONDS);
-        if (result == null && isLast) {
-          problems.add("no answer on the rest of " + routes);
-          break;
-        } else if (result != null && result.failureReason.isEmpty()) {
-          return result.route;
-        } else if (result != null) {
-          problems.add(result.route + ": " + result.failureReason.get().replaceFirst("\\.$", ""));
-        }
-      }
-    } finally {
-      started.forEach(probe -> probe.cancel(/* mayInterruptIfRunning= */ true));
-    }
-    throw new IOException("no route works (" + String.join("; ", problems) + ")");
-  }
-
-  private CompletableFuture<?> probe(Route route, BlockingQueue<Probe> results) throws IOException {
-    Prepared prepared = prepare(route, access.tls());
-    CompletableFuture<HttpResponse<byte[]>> sent =
-        prepared.httpClient.send(prepared.withPath("/version").build(), h -> new LimitedBody(null));
-    sent.whenComplete((answer, failure) -> {
-      Optional<String> problem = Optional.empty();
-      if (failure != null) {
-        problem = Optional.of(describe(route, failure));
-      } else if (answer.statusCode() == 407) {
-        problem = Optional.of("the proxy requires a password");
-      }
-      results.add(new Probe(route, problem));
-    });
-    return sent;
-  }
-
   /** Returns an exception that explains why a request got no response. */
   BackendException toException(Throwable failure) {
-    Route route = access.routes().get(0);
-    String reason = describe(route, failure);
+    Route route = access.route();
+    String reason = describe(failure);
     return new BackendException(
         "Kubernetes at "
             + route
             + " cannot be used: "
             + reason
-            + (reason.endsWith(".") ? "" : ". Check its address, and that it is running."),
+            + (reason.endsWith(".") ? "" : ". Check its address, and that it is running.")
+            + route.proxyAdvice(),
         failure);
   }
 
-  private String describe(Route route, Throwable failure) {
+  private String describe(Throwable failure) {
     String reason = failure.getClass().getSimpleName();
     // The innermost cause is the most specific.
     for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -276,17 +205,17 @@ final class ServerLink {
       }
     }
     // A 502 from our own tunnel hides the real cause, so report the tunnel's failure.
-    Optional<Exception> inTunnel = Optional.ofNullable(tunnels.get(route)).flatMap(Tunnel::failure);
+    Optional<Exception> inTunnel = Optional.ofNullable(tunnel).flatMap(Tunnel::failure);
     return reason.contains("502") && inTunnel.isPresent() && !inTunnel.get().equals(failure)
-        ? describe(route, inTunnel.get())
+        ? describe(inTunnel.get())
         : reason;
   }
 
   void close() {
     closed = true;
     access.credentials().close();
-    synchronized (tunnels) {
-      tunnels.values().forEach(Tunnel::close);
+    synchronized (tunnelLock) {
+      Optional.ofNullable(tunnel).ifPresent(Tunnel::close);
     }
   }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The API server's address and this process's credentials.
  *
- * <p>Where the rules of {@code kubectl} differ from those of earlier Primacy releases, the earlier
- * rules win. Otherwise an updated node could use a different cluster or namespace from its peers,
- * and both would lead.
+ * <p>The search differs from that of {@code kubectl} in a few cases, which {@code
+ * docs/internals/stores.md} lists. They must not change: an updated node would use a different
+ * cluster or namespace from its peers, and both would lead.
  *
- * @param routes the routes to the server, in order of preference
+ * @param route how the server is reached
  * @param namespace the Kubernetes namespace that contains the objects
  * @param headers added to each request
  * @param warnings about parts of the configuration that may not do what the user meant
  */
 public record Access(
-    List<Route> routes,
+    Route route,
     String namespace,
     KubernetesTls tls,
     Credentials credentials,
@@ -43,11 +42,11 @@ public record Access(
 
   /** Returns the server's address, without a trailing slash. */
   public URI server() {
-    return routes.get(0).server();
+    return route.server();
   }
 
-  public Access with(List<Route> otherRoutes, Credentials otherCredentials) {
-    return new Access(otherRoutes, namespace, tls, otherCredentials, headers, warnings);
+  public Access with(Route otherRoute, Credentials otherCredentials) {
+    return new Access(otherRoute, namespace, tls, otherCredentials, headers, warnings);
   }
 
   /**
@@ -66,7 +65,7 @@ public record Access(
   /** Omits secrets. */
   @Override
   public String toString() {
-    return routes + ", namespace " + namespace;
+    return route + ", namespace " + namespace;
   }
 
   private record Finder(
@@ -139,7 +138,7 @@ public record Access(
                 .formatted(context.files(), context.namespace()));
       }
       return new Access(
-          withProxies(List.of(context.route())),
+          withProxy(context.route()),
           namespace.orElse(context.namespace()),
           context.tls(),
           context.credentials(),
@@ -150,20 +149,14 @@ public record Access(
     private Access fromServiceAccount(List<String> warnings) {
       // Some pods clear the environment before they start their program.
       String host = variable(HOST_VARIABLE).orElse("kubernetes.default.svc");
-      List<Route> routes =
-          Stream.concat(
-                  Stream.of(variable("KUBERNETES_SERVICE_PORT_HTTPS").orElse("443")),
-                  variable("KUBERNETES_SERVICE_PORT").stream())
-              .distinct()
-              .flatMap(port -> podRoute(host, port).stream())
-              .toList();
-      if (routes.isEmpty()) {
-        throw new BackendException(
-            HOST_VARIABLE
-                + " and KUBERNETES_SERVICE_PORT are not a host and a port. Correct them.");
-      }
+      Route route =
+          podRoute(host, variable("KUBERNETES_SERVICE_PORT").orElse("443"))
+              .orElseThrow(() ->
+                  new BackendException(
+                      HOST_VARIABLE
+                          + " and KUBERNETES_SERVICE_PORT are not a host and a port. Correct them."));
       return new Access(
-          withProxies(routes),
+          withProxy(route),
           settings.find(KubernetesSettings.NAMESPACE).orElseGet(this::podNamespace),
           new KubernetesTls(accountFile("ca.crt"), "", ""),
           new TokenFile(serviceAccountDir.resolve("token"), ""),
@@ -205,17 +198,11 @@ public record Access(
       }
     }
 
-    /*
-     * Appends a fallback through HTTPS_PROXY for each direct route that NO_PROXY does not exempt.
-     */
-    private List<Route> withProxies(List<Route> routes) {
-      List<Route> all = new ArrayList<>(routes);
-      for (Route route : routes) {
-        if (route.proxy().isEmpty()) {
-          ProxyVariables.proxyFor(route, variables).map(route::through).ifPresent(all::add);
-        }
-      }
-      return List.copyOf(all);
+    /* A proxy-url in the kubeconfig takes precedence over HTTPS_PROXY. */
+    private Route withProxy(Route route) {
+      return route.proxy().isPresent()
+          ? route
+          : ProxyVariables.proxyFor(route, variables).map(route::through).orElse(route);
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One way to reach the API server, either directly or through a proxy.
+ * How the API server is reached, either directly or through a proxy.
  *
  * @param server the server's URL, without a trailing slash
  * @param proxy the proxy's URL, with a port, and possibly with a password
@@ -69,6 +69,15 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
       // The exception's message contains the password, so it is dropped.
       return Optional.empty();
     }
+  }
+
+  /** Returns a sentence, with a leading space, to end the message of a failure; or nothing. */
+  public String proxyAdvice() {
+    return proxy.isEmpty()
+        ? ""
+        : " If the server needs no proxy, add "
+            + server.getHost()
+            + " to NO_PROXY, or remove proxy-url from the kubeconfig.";
   }
 
   /** Omits the proxy's password. */

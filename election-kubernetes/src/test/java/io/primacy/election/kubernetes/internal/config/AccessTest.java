@@ -116,25 +116,18 @@ final class AccessTest {
     assertEquals(URI.create("https://[fd00::1]:443"), find().server());
   }
 
-  private List<String> routes(String... settings) {
-    return find(settings).routes().stream().map(Route::toString).toList();
-  }
-
   @Test
-  void whatEarlierReleasesUsedIsTriedBeforeThePortAndTheProxyOfKubectl() throws IOException {
+  void aPodUsesThePortAndTheProxyOfKubectl() throws IOException {
     createAccount();
-    variables.put("KUBERNETES_SERVICE_PORT", "443");
-    assertEquals(List.of("https://10.0.0.1:443"), routes());
+    assertEquals("https://10.0.0.1:443", find().route().toString());
 
     variables.put("KUBERNETES_SERVICE_PORT", "6443");
     variables.put("https_proxy", "ann:secret@proxy");
     variables.put("no_proxy", "10.0.0.1:443");
-    assertEquals(
-        List.of(
-            "https://10.0.0.1:443",
-            "https://10.0.0.1:6443",
-            "https://10.0.0.1:6443 through the proxy proxy:80"),
-        routes());
+    assertEquals("https://10.0.0.1:6443 through the proxy proxy:80", find().route().toString());
+
+    variables.put("no_proxy", "10.0.0.1");
+    assertEquals("https://10.0.0.1:6443", find().route().toString());
   }
 
   @ParameterizedTest
@@ -208,6 +201,27 @@ final class AccessTest {
 
     assertThat(problem()).contains("'shop' only by a merge key");
     assertEquals("shop", find("namespace", "shop").namespace());
+  }
+
+  /* Preview 14 reads them in the same way. Another reading would give two leaders in an upgrade. */
+  @ParameterizedTest
+  @CsvSource({
+    "010, 8",
+    "089, 089",
+    "0x1f, 31",
+    "123, 123",
+    "yes, true",
+    "off, false",
+    "y, y",
+    "12:30, 12:30",
+    "2024-01-01, 2024-01-01",
+    "null, default",
+    "{a: b}, default"
+  })
+  void anUnquotedNamespaceKeepsItsMeaning(String written, String namespace) throws IOException {
+    write(".kube/config", FILE.replace("namespace: shop", "namespace: " + written));
+
+    assertEquals(namespace, find().namespace());
   }
 
   @Test

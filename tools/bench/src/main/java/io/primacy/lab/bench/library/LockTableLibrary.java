@@ -56,7 +56,7 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
           """,
           """
           create table INT_LOCK (lock_key char(36) not null, region varchar(100) not null,
-            client_id char(36), created_date timestamp(6) not null,
+            client_id char(36), created_date timestamp(6) not null, expired_after timestamp(6) not null,
             constraint int_lock_pk primary key (lock_key, region))
           """);
 
@@ -92,12 +92,11 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
 
   static JdbcLockRegistry registry(DataSource source, Duration timeToLive) {
     DefaultLockRepository repository = new DefaultLockRepository(source);
-    repository.setTimeToLive((int) timeToLive.toMillis());
     repository.setTransactionManager(new DataSourceTransactionManager(source));
     repository.afterPropertiesSet();
     repository.afterSingletonsInstantiated();
     repository.start();
-    return new JdbcLockRegistry(repository);
+    return new JdbcLockRegistry(repository, timeToLive);
   }
 
   @Override

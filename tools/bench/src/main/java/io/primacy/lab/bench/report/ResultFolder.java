@@ -1,14 +1,16 @@
 package io.primacy.lab.bench.report;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A folder of results: one JSON file for each measurement, and a page with all figures. The files
@@ -22,9 +24,10 @@ public final class ResultFolder {
   private static final String BEGIN = "<!-- Written by ./primacy bench. -->\n";
   private static final String END = "<!-- End of the generated part. -->\n";
   private static final ObjectMapper MAPPER =
-      new ObjectMapper()
+      JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
 
   private final Path folder;
   private final List<String> measurements;
@@ -81,7 +84,11 @@ public final class ResultFolder {
 
   /** Reads one JSON file, which may be from an older version. */
   public static Result readFile(Path file) throws IOException {
-    return MAPPER.readValue(file.toFile(), Result.class);
+    try {
+      return MAPPER.readValue(Files.readAllBytes(file), Result.class);
+    } catch (JacksonException e) {
+      throw new IOException(e.getOriginalMessage(), e);
+    }
   }
 
   /** The generated part of a page. */
