@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Decides how a node treats candidates whose work differs from its own. Pure functions.
  *
  * <p>Each node publishes a summary of its work as a candidate attribute. A node without that
- * attribute, such as one of an earlier release, has unknown work and is left out of all decisions.
+ * attribute, such as one with a plain contender, has unknown work and is left out of all decisions.
  *
  * @param work the names of everything that this node does while it leads
  */

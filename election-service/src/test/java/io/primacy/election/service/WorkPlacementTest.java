@@ -82,7 +82,7 @@ class WorkPlacementTest {
 
   @Test
   @Tag("slow")
-  void aNodeOfAnEarlierReleaseIsNotTakenForAWorker() {
+  void aNodeThatPublishesNoWorkIsNotTakenForAWorker() {
     start("web", priority(0));
     nodes.put("old", store.elections("old"));
     var _ = nodes.get("old").election("ledger").campaign(Candidacy.plain());

@@ -92,7 +92,6 @@ public final class HandoverCommands {
   /** Hands over to the best other candidate. */
   @Command(
       name = "step-down",
-      aliases = "withdraw", // The command's former name.
       description = {
         "Hand over an election to the best other candidate.",
         "The leader finishes its work first. Exits with 0 when the work of the new leader is"

@@ -23,7 +23,7 @@ record MajorityCheck(boolean harmless, String sentence) {
               + ". Check yourself that a majority would remain, and then add --ignore-voters.");
     }
     List<VoterStatus> matching = votersOf(group, node);
-    // A voter that does not respond, or runs an earlier release, does not name its node. It could
+    // A voter that does not respond does not name its node. It could
     // therefore belong to the node that is to stop.
     List<VoterStatus> possiblyThisNode =
         matching.isEmpty() && !VoterReport.isHealthy(group)

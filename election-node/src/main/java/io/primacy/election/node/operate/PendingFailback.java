@@ -43,11 +43,7 @@ final class PendingFailback {
     if (election.details().failback().isEmpty()) {
       return ". Only the leader's failback setting counts, and "
           + leader
-          + " does not publish it"
-          + (hasFailed
-              ? ". An earlier release of Primacy also fails back to failed work; to prevent that, drain "
-                  + better.node()
-              : "");
+          + " does not publish it";
     }
     LeadersFailback failback = election.details().failback().get();
     if (!failback.policy().isWanted()) {

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An election is a shard if {@linkplain ShardPlan#isShard its group's plan contains it}. A shard
  * that was removed from its group leaves a record too, which must not be reported as an election
  * without a leader. So an election that is only named like a shard counts if a node has registered
- * it, or still takes part in it. The registration alone is not enough: it takes a minute, and nodes
- * up to preview 12 omit it for such a name.
+ * it, or still takes part in it. The registration alone is not enough: it takes a minute.
  */
 record ShardFilter(Administration store, SnapshotReader.Calls calls) {
 

@@ -144,14 +144,6 @@ record SuccessionPreview(ElectionSnapshot election) {
                   .map(reason -> " A health check has also failed: " + reason + ".")
                   .orElse(""));
     }
-    if (!candidate.eligible()
-        && failedHealthChecks(candidate).isEmpty()
-        && isAlive(candidate)
-        && hasSteppedDown(node)) {
-      return Optional.of(
-          node
-              + " is not eligible, and does not publish why. It may still be cooling down after its 'step-down'; restarting it ends that.");
-    }
     if (!candidate.eligible()) {
       return Optional.of(
           node
@@ -207,14 +199,6 @@ record SuccessionPreview(ElectionSnapshot election) {
         ? ""
         : " End the cool-down with 'primacy resume %s --node %s --reason needed-again'."
             .formatted(election.name(), candidate.node());
-  }
-
-  private boolean hasSteppedDown(String node) {
-    return view().transitions().stream()
-        .filter(change -> change.from().equals(Optional.of(node)))
-        .reduce((earlier, later) -> later)
-        .filter(last -> last.cause().equals("step-down"))
-        .isPresent();
   }
 
   /**

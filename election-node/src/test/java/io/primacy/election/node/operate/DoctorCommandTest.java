@@ -166,7 +166,7 @@ class DoctorCommandTest {
     assertThat(ElectionDiagnosis.checkIdleLeader(preview)).isEmpty();
   }
 
-  /* Guice lists no work for a contender, and listed none at all before preview 10. */
+  /* Guice lists no work for a contender. */
   @Test
   void aServiceThatListsNoWorkIsNotDoubtedBesideOneThatDoes() {
     VirtualTime time = VirtualTime.seeded(3);

@@ -219,18 +219,6 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void withdrawIsTheEarlierNameOfStepDown() throws Exception {
-    campaign(n1, () -> {});
-    n1.election("ledger").awaitLeadership(LIMIT);
-    campaign(n2, () -> {});
-
-    Answer answer = run("withdraw", "ledger", "--reason", "test", "--yes");
-
-    assertEquals(0, answer.code(), answer.out() + answer.err());
-    assertThat(answer.out()).contains("n2");
-  }
-
-  @Test
   void drainingTheLastNodeReportsWhyNoOtherLeads() throws Exception {
     campaign(n1, () -> {});
     n1.election("ledger").awaitLeadership(LIMIT);

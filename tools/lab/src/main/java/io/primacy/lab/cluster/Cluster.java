@@ -294,9 +294,8 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Where a built source tree has the lab's jars. Released versions have no folder "tools". */
+  /** Where a built source tree has the lab's jars. */
   public static Path librariesOf(Path tree) {
-    Path tools = tree.resolve("tools");
-    return (Files.isDirectory(tools) ? tools : tree).resolve("lab/target/dist/lib");
+    return tree.resolve("tools/lab/target/dist/lib");
   }
 }

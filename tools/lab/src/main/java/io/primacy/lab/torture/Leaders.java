@@ -18,16 +18,12 @@ record Leaders(Timeline timeline) {
     return appends(0).map(append -> append.entry().token()).distinct().count();
   }
 
-  /**
-   * The lease that a leader reported last.
-   *
-   * @param fixed the lease to assume for nodes of earlier builds, which do not report it
-   */
-  Duration lease(String node, Duration fixed) {
+  /** The lease that a leader reported last. */
+  Duration lease(String node) {
     return Timeline.only(timeline.events(), Timeline.NodeEvent.class)
         .filter(event -> event.node().equals(node) && event.name().equals("appended"))
         .reduce((first, second) -> second)
-        .map(event -> event.details().path("leaseMillis").asLong(fixed.toMillis()))
+        .map(event -> event.details().path("leaseMillis").asLong())
         .map(Duration::ofMillis)
         .orElseThrow();
   }

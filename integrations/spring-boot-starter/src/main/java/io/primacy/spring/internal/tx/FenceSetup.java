@@ -102,7 +102,7 @@ final class FenceSetup {
     return state == State.READY;
   }
 
-  /** Returns the fence of an election. Earlier releases must arrive at the same name. */
+  /** Returns the fence of an election. Its name is stored in the database, so it must never change. */
   JdbcFence fenceOf(Elections elections, String election) {
     String name = elections.originalNamespace() + "/" + election;
     if (name.length() > MAX_NAME_LENGTH) {

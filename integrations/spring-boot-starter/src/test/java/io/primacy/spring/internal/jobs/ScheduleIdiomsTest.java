@@ -178,7 +178,7 @@ final class ScheduleIdiomsTest {
     void yearly() {}
   }
 
-  /* Earlier releases recorded the first schedule too, and a renamed job would lose its record. */
+  /* The name is stored with the job's runs, so a renamed job would lose its record. */
   @Test
   void otherJobsKeepTheirNames() {
     try (Instance instance = Instance.start(store, "n1", Reports.class)) {
