@@ -111,13 +111,14 @@ final class KubernetesBackend implements ElectionBackend {
         "write " + key,
         unwrapped(records.write(path(key), expectedVersion, value, deadline())),
         outcome -> {
-          if (outcome instanceof WriteOutcome.Committed) {
-            changeWatch.expectEvent(records.latestResourceVersion());
-            notifyEndpoint(key, value, /* isOwnWrite= */ true);
-          } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-            conflict
-                .current()
-                .ifPresent(record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
+          switch (outcome) {
+            case WriteOutcome.Committed _ -> {
+              changeWatch.expectEvent(records.latestResourceVersion());
+              notifyEndpoint(key, value, /* isOwnWrite= */ true);
+            }
+            case WriteOutcome.Conflict(var current) ->
+                current.ifPresent(record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
+            case WriteOutcome.Unknown _ -> {}
           }
           return outcome;
         },

@@ -55,56 +55,48 @@ record LifecycleStateMachine(
   }
 
   LifecycleStateMachine on(Input input) {
-    if (input instanceof Input.Seen seen) {
-      return onView(seen);
-    }
-    if (input instanceof Input.Stuck) {
-      return withStuck(stuck + 1);
-    }
-    if (input instanceof Input.Freed) {
-      return withStuck(Math.max(0, stuck - 1));
-    }
-    if (input instanceof Input.Elected elected) {
-      return elected.token() > token
-          ? new LifecycleStateMachine(
-              elected.token(),
-              /* held= */ true,
-              /* started= */ false,
-              /* ending= */ false,
-              /* failed= */ false,
-              /* backsOff= */ false,
-              stuck,
-              /* mayLead= */ false)
-          : this;
-    }
-    return input instanceof Input.OfLeadership event && event.token() == token
-        ? onLeadershipEvent(event)
+    return switch (input) {
+      case Input.Seen seen -> onView(seen);
+      case Input.Stuck _ -> withStuck(stuck + 1);
+      case Input.Freed _ -> withStuck(Math.max(0, stuck - 1));
+      case Input.Elected elected -> elected.token() > token ? onElected(elected.token()) : this;
+      case Input.OfLeadership other when other.token() != token -> this;
+      case Input.Started _ -> onStarted();
+      case Input.Asked _ -> beginToStop(/* nowFailed= */ false);
+      case Input.StartFailed _ -> beginToStop(/* nowFailed= */ true);
+      case Input.Over _ ->
+          held ? with(/* nowHeld= */ false, started, /* nowEnding= */ true, failed) : this;
+      case Input.Stopped _ ->
+          with(/* nowHeld= */ false, /* nowStarted= */ false, /* nowEnding= */ false, failed);
+    };
+  }
+
+  private LifecycleStateMachine onElected(long newToken) {
+    return new LifecycleStateMachine(
+        newToken,
+        /* held= */ true,
+        /* started= */ false,
+        /* ending= */ false,
+        /* failed= */ false,
+        /* backsOff= */ false,
+        stuck,
+        /* mayLead= */ false);
+  }
+
+  private LifecycleStateMachine onStarted() {
+    return held && !ending
+        ? with(
+            /* nowHeld= */ true,
+            /* nowStarted= */ true,
+            /* nowEnding= */ false,
+            /* nowFailed= */ false)
         : this;
   }
 
-  private LifecycleStateMachine onLeadershipEvent(Input.OfLeadership input) {
-    if (input instanceof Input.Stopped) {
-      return with(/* nowHeld= */ false, /* nowStarted= */ false, /* nowEnding= */ false, failed);
-    }
-    if (!held) {
-      return this;
-    }
-    if (input instanceof Input.Over) {
-      return with(/* nowHeld= */ false, started, /* nowEnding= */ true, failed);
-    }
-    if (ending) {
-      return this;
-    }
-    if (input instanceof Input.Started) {
-      return with(
-          /* nowHeld= */ true,
-          /* nowStarted= */ true,
-          /* nowEnding= */ false,
-          /* nowFailed= */ false);
-    }
-    // The input is Asked or StartFailed. In both cases the components begin to stop.
-    return with(
-        /* nowHeld= */ true, started, /* nowEnding= */ true, input instanceof Input.StartFailed);
+  private LifecycleStateMachine beginToStop(boolean nowFailed) {
+    return held && !ending
+        ? with(/* nowHeld= */ true, started, /* nowEnding= */ true, nowFailed)
+        : this;
   }
 
   /*

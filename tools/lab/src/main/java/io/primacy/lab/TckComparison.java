@@ -347,8 +347,8 @@ final class TckComparison {
                 rule.path("title").asString(),
                 rule.path("verdict").asString(),
                 rule.path("detail").asString(),
-                rule.path("leaseFactor").asDouble(1), // Reports of earlier kits lack these fields.
-                rule.path("limitFactor").asDouble(1),
+                rule.path("leaseFactor").asDouble(),
+                rule.path("limitFactor").asDouble(),
                 elements(rule.path("repetitions"))));
       }
       return new KitReport(

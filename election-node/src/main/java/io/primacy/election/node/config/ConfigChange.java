@@ -98,21 +98,13 @@ public record ConfigChange(
   }
 
   private static String format(Object value) {
-    if (value instanceof Duration duration) {
-      return duration.toMillis() + "ms";
-    }
-    if (value instanceof Failback failback) {
-      return failback.isWanted()
-          ? "{hold-off="
-              + format(failback.holdOff())
-              + ", moves-per-hour="
-              + failback.movesPerHour()
-              + "}"
-          : "never";
-    }
-    return value instanceof WhenStuck policy
-        ? policy.name().toLowerCase(Locale.ROOT)
-        : String.valueOf(value);
+    return switch (value) {
+      case Duration duration -> duration.toMillis() + "ms";
+      case Failback failback when !failback.isWanted() -> "never";
+      case Failback failback -> "{hold-off=" + format(failback.holdOff()) + ", moves-per-hour=" + failback.movesPerHour() + "}";
+      case WhenStuck policy -> policy.name().toLowerCase(Locale.ROOT);
+      default -> value.toString();
+    };
   }
 
   private static String restartMessage(String key, String description) {

@@ -31,18 +31,13 @@ final class Fields {
   }
 
   private static @Nullable Object toJsonValue(@Nullable Object value) {
-    if (value instanceof Optional<?> optional) {
-      return toJsonValue(optional.orElse(null));
-    }
-    if (value instanceof Stream<?> stream) {
-      return stream.map(Fields::toJsonValue).toList();
-    }
-    if (value instanceof Enum<?> constant) {
-      return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-    if (value instanceof Fields fields) {
-      return fields.values;
-    }
-    return value instanceof Instant ? value.toString() : value;
+    return switch (value) {
+      case Optional<?> optional -> toJsonValue(optional.orElse(null));
+      case Stream<?> stream -> stream.map(Fields::toJsonValue).toList();
+      case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      case Fields fields -> fields.values;
+      case Instant instant -> instant.toString();
+      case null, default -> value;
+    };
   }
 }

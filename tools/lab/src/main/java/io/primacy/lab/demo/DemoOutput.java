@@ -88,36 +88,24 @@ abstract class DemoOutput {
   abstract void ended(DemoResult result);
 
   private Optional<Line> line(Event event) {
-    if (event instanceof Accepted accepted) {
-      return line(accepted);
-    }
-    if (event instanceof Refused refused) {
-      Ledger.Entry entry = refused.entry();
-      return line(
-          LEDGER,
-          "REFUSES "
-              + entry.id()
-              + ": token "
-              + entry.token()
-              + " is lower than "
-              + entry.highest(),
-          Style.PROBLEM);
-    }
-    if (event instanceof ProcessEvent change) {
-      if (change.action() == Timeline.Action.STARTED) {
-        starts.put(change.process(), change.at());
+    return switch (event) {
+      case Accepted accepted -> line(accepted);
+      case Refused(_, Ledger.Entry entry) ->
+          line(LEDGER, "REFUSES " + entry.id() + ": token " + entry.token() + " is lower than " + entry.highest(), Style.PROBLEM);
+      case ProcessEvent change -> {
+        if (change.action() == Timeline.Action.STARTED) {
+          starts.put(change.process(), change.at());
+        }
+        String detail = change.detail().isEmpty() ? "" : ": " + change.detail();
+        yield line(change.process(), change.action().text() + detail, Style.ACTION);
       }
-      String detail = change.detail().isEmpty() ? "" : ": " + change.detail();
-      return line(change.process(), change.action().text() + detail, Style.ACTION);
-    }
-    if (event instanceof CommandStarted command) {
-      return line(OPERATOR, "$ " + command.command(), Style.ACTION);
-    }
-    if (event instanceof CommandEnded ended) {
-      String code = ended.exitCode() == 0 ? "" : "exit code " + ended.exitCode() + ": ";
-      return line(OPERATOR, code + ended.output(), Style.PLAIN);
-    }
-    return line((NodeEvent) event);
+      case CommandStarted command -> line(OPERATOR, "$ " + command.command(), Style.ACTION);
+      case CommandEnded ended -> {
+        String code = ended.exitCode() == 0 ? "" : "exit code " + ended.exitCode() + ": ";
+        yield line(OPERATOR, code + ended.output(), Style.PLAIN);
+      }
+      case NodeEvent printed -> line(printed);
+    };
   }
 
   /* Only the first append of each leader is of interest. */

@@ -55,7 +55,8 @@ final class Torture {
     private Duration longestGap = Duration.ZERO;
 
     synchronized void add(Timeline.Event event) {
-      if (event instanceof Timeline.Accepted append) {
+      switch (event) {
+ case Timeline.Accepted append -> {
         updateGap(append.at());
         lastAppend = append.at();
         tokens.add(append.entry().token());
@@ -67,7 +68,8 @@ final class Torture {
                 Math.max(figures.highestToken(), append.entry().token()),
                 figures.accepted() + 1,
                 figures.refused());
-      } else if (event instanceof Timeline.Refused) {
+      }
+ case Timeline.Refused _ ->
         figures =
             new Figures(
                 figures.leader(),
@@ -76,7 +78,7 @@ final class Torture {
                 figures.highestToken(),
                 figures.accepted(),
                 figures.refused() + 1);
-      } else if (event instanceof Timeline.NodeEvent printed && printed.name().equals("appended")) {
+      case Timeline.NodeEvent printed when printed.name().equals("appended") ->
         figures =
             new Figures(
                 figures.leader(),
@@ -85,6 +87,7 @@ final class Torture {
                 figures.highestToken(),
                 figures.accepted(),
                 figures.refused());
+ case Timeline.NodeEvent _, Timeline.ProcessEvent _, Timeline.CommandStarted _, Timeline.CommandEnded _ -> {}
       }
     }
 

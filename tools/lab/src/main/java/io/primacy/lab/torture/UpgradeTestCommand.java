@@ -296,7 +296,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       String name = leaders.currentLeader();
       ClusterProcess leader =
           nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
-      Duration lease = leaders.lease(name, TIMING.lease());
+      Duration lease = leaders.lease(name);
       startPeriod();
       leader.kill(PROCESS_LIMIT);
       history.add(leader.runName(), LedgerNode.ELECTION, Kind.DIED, 0, "");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SpringLogBridge {
 
   /* Set while this thread forwards a message to Spring's logger. */
-  private static final ThreadLocal<@Nullable Boolean> FORWARDING = new ThreadLocal<>();
+  private static final ScopedValue<Boolean> FORWARDING = ScopedValue.newInstance();
 
   private SpringLogBridge() {}
 
@@ -44,16 +44,11 @@ final class SpringLogBridge {
   }
 
   private static boolean logThroughSpring(LogRecord entry) {
-    if (FORWARDING.get() != null) {
+    if (FORWARDING.isBound()) {
       return true; // Spring logs to the same logger, so let its handlers write the message.
     }
-    FORWARDING.set(true);
-    try {
-      log(entry);
-      return false; // Do not write the message twice.
-    } finally {
-      FORWARDING.remove();
-    }
+    ScopedValue.where(FORWARDING, true).run(() -> log(entry));
+    return false; // Do not write the message twice.
   }
 
   private static void log(LogRecord entry) {

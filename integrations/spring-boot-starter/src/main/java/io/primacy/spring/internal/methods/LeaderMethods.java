@@ -41,7 +41,7 @@ public final class LeaderMethods {
   private static final int MAX_NAMES = 5;
 
   /** The event whose listeners this thread is running, in any election. */
-  private static final ThreadLocal<@Nullable LeadershipEvent> PUBLISHING = new ThreadLocal<>();
+  private static final ScopedValue<LeadershipEvent> PUBLISHING = ScopedValue.newInstance();
 
   private final String election;
   private final LeaderListeners listeners;
@@ -93,13 +93,11 @@ public final class LeaderMethods {
 
   /** Runs the listeners of an event. */
   void publish(ApplicationEventPublisher events, LeadershipEvent event) {
-    PUBLISHING.set(event);
     currentEvent = event;
     try {
-      events.publishEvent(event);
+      ScopedValue.where(PUBLISHING, event).run(() -> events.publishEvent(event));
     } finally {
       currentEvent = null;
-      PUBLISHING.remove();
     }
   }
 
@@ -206,7 +204,7 @@ public final class LeaderMethods {
   }
 
   private static Source sourceOfThread() {
-    if (PUBLISHING.get() != null) {
+    if (PUBLISHING.isBound()) {
       return Source.OWN;
     }
     Call otherElectionCall = RunningWork.innermost();
@@ -294,9 +292,12 @@ public final class LeaderMethods {
 
   /** See {@link RefusedCall.Caller#LEADERSHIP_LISTENER}. */
   private boolean isListenerThatMustContinue() {
+    if (!PUBLISHING.isBound()) {
+      return false;
+    }
     LeadershipEvent event = PUBLISHING.get();
     return event instanceof LeadershipEvent.Revoked
-        || (event != null && !event.leadership().election().equals(election));
+        || !event.leadership().election().equals(election);
   }
 
   /**

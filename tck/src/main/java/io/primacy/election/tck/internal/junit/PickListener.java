@@ -35,26 +35,21 @@ public final class PickListener implements LauncherDiscoveryListener {
   }
 
   private static Optional<Pick> toPick(DiscoverySelector selector) {
-    if (selector instanceof ClassSelector testClass) {
-      return Optional.of(new Pick(testClass.getClassName(), "", ""));
-    }
-    if (selector instanceof MethodSelector test) {
-      return Optional.of(new Pick(test.getClassName(), "", test.getMethodName()));
-    }
-    if (selector instanceof NestedClassSelector chapter) {
-      return nestedPick(chapter.getEnclosingClassNames().get(0), chapter.getNestedClassName(), "");
-    }
-    if (selector instanceof NestedMethodSelector rule) {
-      return nestedPick(
-          rule.getEnclosingClassNames().get(0), rule.getNestedClassName(), rule.getMethodName());
-    }
-    if (selector instanceof UniqueIdSelector unique) {
-      UniqueId id = unique.getUniqueId();
-      // Strip the declaring class and the parameter list, leaving the method name.
-      String method = segment(id, "method").replaceAll(".*#|\\(.*", "");
-      return nestedPick(segment(id, "class"), segment(id, "nested-class"), method);
-    }
-    return Optional.empty();
+    return switch (selector) {
+      case ClassSelector testClass -> Optional.of(new Pick(testClass.getClassName(), "", ""));
+      case MethodSelector test -> Optional.of(new Pick(test.getClassName(), "", test.getMethodName()));
+      case NestedClassSelector chapter ->
+          nestedPick(chapter.getEnclosingClassNames().getFirst(), chapter.getNestedClassName(), "");
+      case NestedMethodSelector rule ->
+          nestedPick(rule.getEnclosingClassNames().getFirst(), rule.getNestedClassName(), rule.getMethodName());
+      case UniqueIdSelector unique -> {
+        UniqueId id = unique.getUniqueId();
+        // Strip the declaring class and the parameter list, leaving the method name.
+        String method = segment(id, "method").replaceAll(".*#|\\(.*", "");
+        yield nestedPick(segment(id, "class"), segment(id, "nested-class"), method);
+      }
+      default -> Optional.empty();
+    };
   }
 
   private static Optional<Pick> nestedPick(String kit, String chapter, String method) {

@@ -78,11 +78,11 @@ final class StalenessProbes {
         client
             .sendWrite(key, 0, Client.PROBE_VALUE)
             .thenAccept(outcome -> {
-              if (outcome instanceof WriteOutcome.Conflict conflict) {
-                check("A conflict of " + key, conflict.current(), version);
-              } else if (outcome instanceof WriteOutcome.Committed) {
-                violations.add(
+              switch (outcome) {
+                case WriteOutcome.Conflict(var current) -> check("A conflict of " + key, current, version);
+                case WriteOutcome.Committed _ -> violations.add(
                     "A write created %s, which exists with version %d".formatted(key, version));
+                case WriteOutcome.Unknown _ -> {}
               }
             })
             .toCompletableFuture());
