@@ -7,8 +7,6 @@ import java.util.Optional;
 /** Parses IP addresses without a DNS lookup. */
 public final class IpAddress {
 
-  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-
   private IpAddress() {}
 
   /** Returns whether the text is an IPv4 or IPv6 address without brackets. */
@@ -25,15 +23,11 @@ public final class IpAddress {
 
   /** Parses an address, with or without the brackets of a URL. Returns empty for a host name. */
   public static Optional<InetAddress> parse(String text) {
-    String plain = text.replaceFirst("^\\[(.*)]$", "$1");
     try {
-      if (plain.matches(OCTET + "(\\." + OCTET + "){3}")) {
-        return Optional.of(InetAddress.getByName(plain));
-      }
-      return plain.matches("[0-9a-fA-F]*:[0-9a-fA-F:.]+")
-          ? Optional.of(InetAddress.getByName("[" + plain + "]"))
-          : Optional.empty();
-    } catch (UnknownHostException e) {
+      // Java also accepts 10.1 and 010.0.0.1, which Kubernetes does not.
+      return Optional.of(InetAddress.ofLiteral(text))
+          .filter(address -> text.contains(":") || address.getHostAddress().equals(text));
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -2,12 +2,12 @@ package io.primacy.election.kubernetes.internal;
 
 import io.primacy.election.spi.DaemonThreads;
 import io.primacy.election.spi.Registration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TransferQueue;
 
 /**
  * A thread pool that grows on demand, for tasks that must not block an event loop. If the system
@@ -30,32 +30,29 @@ public final class KubernetesThreads implements Executor {
   public static final KubernetesThreads HTTP =
       new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
 
-  private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private final TransferQueue<Runnable> queue =
+      new LinkedTransferQueue<>() {
+        private static final long serialVersionUID = 1L;
 
-  private final ThreadFactory factory;
-
-  // All guarded by this. A ThreadPoolExecutor is not used, because it either grows or queues.
-  private final Queue<Runnable> queue = new ArrayDeque<>();
-  private int threads; // Bounded in practice by the limit on open requests.
-  private int idleThreads;
-  private int reservedThreads;
+        @Override
+        public boolean offer(Runnable task) {
+          return tryTransfer(task); // The pool grows only if its queue declines a task.
+        }
+      };
+  private final ThreadPoolExecutor pool;
 
   KubernetesThreads(ThreadFactory factory) {
-    this.factory = factory;
+    // The limit on open requests bounds the number of threads.
+    pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, queue, factory);
   }
 
   @Override
   public void execute(Runnable task) {
-    if (enqueue(task)) {
-      startThread();
+    Runnable guarded = () -> runGuarded(task);
+    if (!queue.tryTransfer(guarded)) {
+      queue.add(guarded);
+      tryToGrow(() -> pool.execute(() -> {})); // The new thread then takes from the queue.
     }
-  }
-
-  /** Queues a task, and returns whether another thread is needed. */
-  private synchronized boolean enqueue(Runnable task) {
-    queue.add(task);
-    notify();
-    return queue.size() > idleThreads || threads < reservedThreads;
   }
 
   /**
@@ -63,53 +60,32 @@ public final class KubernetesThreads implements Executor {
    * new ones. Closing the result releases them, and must be done only once.
    */
   public Registration reserve(int count) {
-    for (int missing = addReserve(count); missing > 0; missing--) {
-      startThread();
-    }
+    addReserve(count);
     return () -> addReserve(-count);
   }
 
-  /** Changes the number of reserved threads, and returns how many must still be started. */
-  private synchronized int addReserve(int count) {
-    reservedThreads += count;
-    notifyAll();
-    return reservedThreads - threads;
+  private synchronized void addReserve(int count) {
+    tryToGrow(() -> {
+      pool.setCorePoolSize(pool.getCorePoolSize() + count);
+      pool.prestartAllCoreThreads();
+    });
   }
 
-  private void startThread() {
-    addThreads(1);
+  private static void tryToGrow(Runnable startThreads) {
     try {
-      factory.newThread(this::work).start();
-    } catch (OutOfMemoryError noThread) {
-      addThreads(-1); // The next task tries again.
+      startThreads.run();
+    } catch (OutOfMemoryError _) {
+      // The system refuses a thread. The next task tries again.
     }
   }
 
-  private synchronized void addThreads(int count) {
-    threads += count;
-  }
-
-  private void work() {
-    while (runNext()) {
-      Thread.interrupted(); // The cancellation of one request must not abort the next.
-    }
-  }
-
-  /*
-   * Runs one task, or returns false if the thread should exit. The thread survives a failed task,
-   * because it may be impossible to start a replacement.
-   */
-  private boolean runNext() {
-    Runnable task = next();
-    if (task == null) {
-      return false;
-    }
+  /* The thread survives a failed task, because it may be impossible to start a replacement. */
+  private static void runGuarded(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
       report(e);
     }
-    return true;
   }
 
   private static void report(Throwable failure) {
@@ -119,28 +95,6 @@ public final class KubernetesThreads implements Executor {
     } catch (RuntimeException | Error ignored) {
       // Like the JVM, ignore a failure of the handler: there is nowhere left to report it.
     }
-  }
-
-  /** Waits for the next task. Returns null if this thread is no longer needed. */
-  private synchronized @Nullable Runnable next() {
-    long idleDeadline = System.nanoTime() + KEEP_ALIVE_NANOS;
-    while (queue.isEmpty()) {
-      long remainingNanos =
-          threads > reservedThreads ? idleDeadline - System.nanoTime() : Long.MAX_VALUE;
-      if (remainingNanos <= 0) {
-        threads--;
-        return null;
-      }
-      idleThreads++;
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
-      } catch (InterruptedException ignored) {
-        // The interrupt was meant for a request that has ended.
-      } finally {
-        idleThreads--;
-      }
-    }
-    return queue.remove();
   }
 
   private static Thread daemon(String name, Runnable task) {
