@@ -97,9 +97,7 @@ public interface Elections extends AutoCloseable {
    * <p>The value comes from the store, so call this method only once this node leads or holds a
    * lock.
    */
-  default String originalNamespace() {
-    return config().namespace();
-  }
+  String originalNamespace();
 
   /**
    * Returns the election with the given name. Returns the same object for the same name. A name is
@@ -151,18 +149,14 @@ public interface Elections extends AutoCloseable {
    *     115 characters
    * @throws IllegalStateException if this node already uses 100 other sets
    */
-  default Locks locks(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no locks.");
-  }
+  Locks locks(String name);
 
   /**
    * Calls an observer once for each set of locks that this node uses, for example to register
    * metrics. It is called on this thread for the present sets, and for a later one on the thread
    * that first asks for it with {@link #locks}.
    */
-  default Registration observeLocks(Consumer<LockUsage> observer) {
-    return () -> {};
-  }
+  Registration observeLocks(Consumer<LockUsage> observer);
 
   /** Returns the administrative operations, such as pause, drain and handover. */
   Operations operations();
@@ -175,14 +169,10 @@ public interface Elections extends AutoCloseable {
    * process knows its own session and those that it watches. A leader watches all other candidates,
    * and they watch the leader. The time of the last renewal is on the wall clock of this machine.
    */
-  default Optional<NodeView> watched(String node) {
-    return Optional.empty();
-  }
+  Optional<NodeView> watched(String node);
 
   /** Returns the wall clock of this node in milliseconds. In tests, it can be a simulated one. */
-  default long wallMillis() {
-    return System.currentTimeMillis();
-  }
+  long wallMillis();
 
   /** Returns what this process knows about its part of the store. Does not contact the store. */
   StoreStatus storeStatus();
@@ -192,9 +182,7 @@ public interface Elections extends AutoCloseable {
    * lease ago at most. Empty before its first session, and if the store could not be asked. Does
    * not wait.
    */
-  default List<VoterGroup> voters() {
-    return List.of();
-  }
+  List<VoterGroup> voters();
 
   /**
    * Checks that this process makes progress: completes when the event loop, which renews the
@@ -222,12 +210,8 @@ public interface Elections extends AutoCloseable {
    * and waits for the handovers. Leaderships end with {@link EndReason#CLOSED}, but locks keep
    * working. A server calls this when its shutdown begins, and {@code close} after its last
    * request. Idempotent. Inside a callback it returns immediately.
-   *
-   * <p>The default implementation, which has no locks either, closes the elections.
    */
-  default void leaveElections() {
-    close();
-  }
+  void leaveElections();
 
   /**
    * Leaves all elections, hands over leadership, and closes the session and the store's client.

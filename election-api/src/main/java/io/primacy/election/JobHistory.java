@@ -3,7 +3,6 @@ package io.primacy.election;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,9 +31,7 @@ public interface JobHistory {
    * @return completes with the time of the last recovery, if there was one; fails with {@link
    *     ElectionException} if the store does not answer
    */
-  default CompletionStage<Optional<Instant>> refresh() {
-    return CompletableFuture.completedStage(Optional.empty());
-  }
+  CompletionStage<Optional<Instant>> refresh();
 
   /**
    * Replaces the last run of a job, if this node leads and the store still contains the expected

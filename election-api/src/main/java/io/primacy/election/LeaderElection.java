@@ -85,15 +85,13 @@ public interface LeaderElection {
    * Reports that a resource has refused a write of this process because its fencing token was too
    * low: a former leader tried to write, and was stopped. Operators see the number of these writes.
    */
-  default void reportRefusedWrite() {}
+  void reportRefusedWrite();
 
   /**
    * Returns how many writes were reported with {@link #reportRefusedWrite} since the process
    * started.
    */
-  default long refusedWrites() {
-    return 0;
-  }
+  long refusedWrites();
 
   /**
    * Ends the candidacy. A leader first finishes its work, within the drain limit, and hands over to
@@ -147,9 +145,7 @@ public interface LeaderElection {
    * @throws IllegalArgumentException if a name is not valid, see {@link Names}, or if there are too
    *     many
    */
-  default JobHistory jobs(Set<String> names) {
-    throw new UnsupportedOperationException("This election has no history of jobs.");
-  }
+  JobHistory jobs(Set<String> names);
 
   /**
    * Waits until this node leads.

@@ -49,55 +49,6 @@ public record NodeView(
     requireNonNull(interruptions, "interruptions");
   }
 
-  /** Creates a view of a node whose interruptions are not known. */
-  public NodeView(
-      String node,
-      boolean exists,
-      long version,
-      long incarnation,
-      boolean open,
-      Duration lease,
-      OptionalLong renewedAt,
-      Optional<Application> application,
-      Optional<String> process,
-      Map<String, Long> refusedWrites) {
-    this(
-        node,
-        exists,
-        version,
-        incarnation,
-        open,
-        lease,
-        renewedAt,
-        application,
-        process,
-        refusedWrites,
-        Interruptions.NONE);
-  }
-
-  /** Creates a view of a node that reports no process name. */
-  public NodeView(
-      String node,
-      boolean exists,
-      long version,
-      long incarnation,
-      boolean open,
-      Duration lease,
-      OptionalLong renewedAt,
-      Optional<Application> application) {
-    this(
-        node,
-        exists,
-        version,
-        incarnation,
-        open,
-        lease,
-        renewedAt,
-        application,
-        Optional.empty(),
-        Map.of());
-  }
-
   /** Returns a copy of this view with another renewal time. */
   public NodeView withRenewedAt(OptionalLong time) {
     return new NodeView(
@@ -112,17 +63,5 @@ public record NodeView(
         process,
         refusedWrites,
         interruptions);
-  }
-
-  /** Creates a view of a node that reports no application. */
-  public NodeView(
-      String node,
-      boolean exists,
-      long version,
-      long incarnation,
-      boolean open,
-      Duration lease,
-      OptionalLong renewedAt) {
-    this(node, exists, version, incarnation, open, lease, renewedAt, Optional.empty());
   }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
 
@@ -98,9 +97,7 @@ public interface Operations {
    * Reads who holds the keys of a set of locks, and who waits for them. If several of its records
    * are damaged, the exception for the first one has the others as suppressed exceptions.
    */
-  default CompletionStage<LockSetView> locks(String name) {
-    return CompletableFuture.failedStage(new ElectionException("These elections have no locks."));
-  }
+  CompletionStage<LockSetView> locks(String name);
 
   /** Reads the session of a node. */
   CompletionStage<NodeView> node(String node);
@@ -186,9 +183,7 @@ public interface Operations {
    *
    * @return completes with a group for each such store: one or none, and up to two during a move
    */
-  default CompletionStage<List<VoterGroup>> voters() {
-    return CompletableFuture.completedStage(List.of());
-  }
+  CompletionStage<List<VoterGroup>> voters();
 
   /**
    * Declares that the store's previous server is stopped or read-only, and recovers the store. This
@@ -204,9 +199,7 @@ public interface Operations {
    * @return completes when the store can be used; fails if another server accepts writes, if this
    *     process lacks a permission, or if the store cannot be recovered this way
    */
-  default CompletionStage<Void> accept(Actor by, boolean force) {
-    return CompletableFuture.failedStage(new ElectionException("This store has no recovery."));
-  }
+  CompletionStage<Void> accept(Actor by, boolean force);
 
   /**
    * Finds out whether the store may have lost writes.
@@ -214,14 +207,10 @@ public interface Operations {
    * @return completes with what happened and what its recovery waits for; empty if no recovery is
    *     needed
    */
-  default CompletionStage<Optional<String>> pendingRecovery() {
-    return CompletableFuture.completedStage(Optional.empty());
-  }
+  CompletionStage<Optional<String>> pendingRecovery();
 
   /** Reads when and why the store was last recovered; empty if it never was. */
-  default CompletionStage<Optional<LastRecovery>> lastRecovery() {
-    return CompletableFuture.completedStage(Optional.empty());
-  }
+  CompletionStage<Optional<LastRecovery>> lastRecovery();
 
   /**
    * Finds out how far the move to another store has come. Changes nothing.
@@ -229,9 +218,7 @@ public interface Operations {
    * @return completes with the state of the move, or empty if this process is not {@linkplain
    *     ElectionsConfig#moveFrom configured for one}; fails if the two stores do not allow it
    */
-  default CompletionStage<Optional<StoreMove>> pendingMove() {
-    return CompletableFuture.completedStage(Optional.empty());
-  }
+  CompletionStage<Optional<StoreMove>> pendingMove();
 
   /**
    * Moves all records of the namespace from the {@linkplain ElectionsConfig#moveFrom old store} to
@@ -248,7 +235,5 @@ public interface Operations {
    *     call; fails with the reason if a node is not ready, the new store is in use, or a store
    *     does not answer
    */
-  default CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
-    return CompletableFuture.failedStage(new ElectionException("These elections cannot move."));
-  }
+  CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress);
 }

@@ -26,8 +26,5 @@ public interface OwnedShard extends Leadership {
    * @throws UnsupportedOperationException from an implementation outside Primacy, such as a test
    *     double, that does not override this method
    */
-  default void fail(Throwable cause) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement OwnedShard.fail.", cause);
-  }
+  void fail(Throwable cause);
 }

@@ -40,31 +40,6 @@ public record SessionView(
     requireNonNull(lease, "lease");
   }
 
-  /** Creates a view of a session whose lease and interruptions are not known. */
-  public SessionView(
-      State state,
-      long incarnation,
-      Duration remaining,
-      Renewals renewals,
-      String detail,
-      Optional<String> refusal) {
-    this(
-        state,
-        incarnation,
-        remaining,
-        renewals,
-        detail,
-        refusal,
-        Interruptions.NONE,
-        Duration.ZERO);
-  }
-
-  /** Creates a view of a session that the store does not reject. */
-  public SessionView(
-      State state, long incarnation, Duration remaining, Renewals renewals, String detail) {
-    this(state, incarnation, remaining, renewals, detail, Optional.empty());
-  }
-
   /** Returns whether the {@link #refusal} is only that the store must be recovered first. */
   public boolean awaitsRecovery() {
     return refusal.filter(RecoveryTexts::isRecovery).isPresent();

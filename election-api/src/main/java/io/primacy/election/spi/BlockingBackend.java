@@ -222,7 +222,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
-    return write(key, expectedVersion, value, PurposeRelay.currentPurpose(key));
+    return write(key, expectedVersion, value, WritePurpose.OTHER);
   }
 
   @Override

@@ -71,11 +71,12 @@ public interface ElectionBackend extends AutoCloseable {
 
   /**
    * Like {@link #write(RecordKey, long, byte[])}, with the reason for the write. Nodes always call
-   * this method. Override it to treat renewals specially, or to forward it to a wrapped backend.
+   * this method. Override it to treat renewals specially. A backend that wraps another must forward
+   * it, or renewals lose their priority there.
    */
   default CompletionStage<WriteOutcome> write(
       RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
-    return PurposeRelay.callWithPurpose(key, purpose, () -> write(key, expectedVersion, value));
+    return write(key, expectedVersion, value);
   }
 
   /**

@@ -190,31 +190,11 @@ class BlockingBackendTest {
   }
 
   @Test
-  void thePurposeSurvivesAWrapperThatDoesNotKnowIt() {
-    ElectionBackend wrapper =
-        new ElectionBackend() {
-          @Override
-          public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-            return backend.read(key);
-          }
-
-          @Override
-          public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
-            return backend.write(key, expected, value);
-          }
-
-          @Override
-          public Registration watch(RecordKey key, Hint hint) {
-            return backend.watch(key, hint);
-          }
-
-          @Override
-          public void close() {}
-        };
+  void theConnectionLearnsThePurposeOfEachWrite() {
     permits.release(2);
 
-    wrapper.write(KEY, 0, new byte[0], WritePurpose.RENEW_SESSION).toCompletableFuture().join();
-    wrapper.write(KEY, 1, new byte[0]).toCompletableFuture().join();
+    backend.write(KEY, 0, new byte[0], WritePurpose.RENEW_SESSION).toCompletableFuture().join();
+    backend.write(KEY, 1, new byte[0]).toCompletableFuture().join();
 
     assertEquals(List.of(WritePurpose.RENEW_SESSION, WritePurpose.OTHER), List.copyOf(purposes));
   }

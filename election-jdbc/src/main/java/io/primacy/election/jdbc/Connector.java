@@ -39,7 +39,6 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
     this.history =
         new ServerHistory(
             primary.title(),
-            context.lease(),
             !context.clientOnly(),
             primary.listedServers(),
             context.settings().get(StoreRecovery.Policy.SETTING),

@@ -5,7 +5,6 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.jdbc.ServerMemory;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -109,17 +108,12 @@ final class ServerHistory {
    * @param mayWrite false for a process that stays read-only until {@link #beginWriting} is called
    */
   ServerHistory(
-      String title,
-      Duration lease,
-      boolean mayWrite,
-      ListedServers listed,
-      Policy policy,
-      Advice advice) {
+      String title, boolean mayWrite, ListedServers listed, Policy policy, Advice advice) {
     this.advice = advice;
     this.policy = policy;
     this.isNode = mayWrite;
     this.title = title;
-    this.memory = new ServerMemory(title, lease);
+    this.memory = new ServerMemory();
     this.mayWrite = mayWrite;
     this.listed = listed;
   }

@@ -8,6 +8,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
+import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,7 +99,11 @@ class LeaderStateTest {
         incarnation,
         open,
         Duration.ofSeconds(10),
-        age == null ? OptionalLong.empty() : OptionalLong.of(NOW - age));
+        age == null ? OptionalLong.empty() : OptionalLong.of(NOW - age),
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        Interruptions.NONE);
   }
 
   private static ElectionView view(boolean leader, boolean confirmed, Directives directives) {

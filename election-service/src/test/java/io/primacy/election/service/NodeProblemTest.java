@@ -2,6 +2,7 @@ package io.primacy.election.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import java.time.Duration;
@@ -39,7 +40,14 @@ class NodeProblemTest {
       String warning) {
     SessionView session =
         new SessionView(
-            state, incarnation, Duration.ZERO, Renewals.NONE, detail, Optional.ofNullable(refusal));
+            state,
+            incarnation,
+            Duration.ZERO,
+            Renewals.NONE,
+            detail,
+            Optional.ofNullable(refusal),
+            Interruptions.NONE,
+            Duration.ZERO);
     Optional<String> found = NodeStatus.problem(session);
     assertEquals(Optional.ofNullable(problem), found);
     assertEquals(

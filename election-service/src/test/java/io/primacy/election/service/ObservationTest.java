@@ -7,6 +7,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import io.primacy.election.service.LifecycleStateMachine.Input.Outlook;
@@ -78,7 +79,15 @@ class ObservationTest {
   }
 
   private static SessionView session(SessionView.State state, String detail) {
-    return new SessionView(state, 3, Duration.ofSeconds(1), Renewals.NONE, detail);
+    return new SessionView(
+        state,
+        3,
+        Duration.ofSeconds(1),
+        Renewals.NONE,
+        detail,
+        Optional.empty(),
+        Interruptions.NONE,
+        Duration.ZERO);
   }
 
   private static Candidate candidate(long incarnation, boolean eligible) {

@@ -9,6 +9,7 @@ import io.primacy.election.ElectionObserver;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Interruptions;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Renewals;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,7 +96,15 @@ final class LeadershipMutants {
         met |= session.state() == SessionView.State.REFUSED;
         SessionView.State said = waits ? SessionView.State.REFUSED : SessionView.State.OPENING;
         return met
-            ? new SessionView(said, 1, Duration.ZERO, Renewals.NONE, session.detail())
+            ? new SessionView(
+                said,
+                1,
+                Duration.ZERO,
+                Renewals.NONE,
+                session.detail(),
+                Optional.empty(),
+                Interruptions.NONE,
+                Duration.ZERO)
             : session;
       }
     };

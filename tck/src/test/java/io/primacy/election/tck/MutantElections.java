@@ -10,24 +10,31 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.HandoverOutcome;
+import io.primacy.election.JobHistory;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.LockUsage;
 import io.primacy.election.Locks;
+import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.SessionView;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Correct elections. A mutant overrides some methods. */
@@ -75,6 +82,36 @@ class MutantElections implements Elections {
   @Override
   public Locks locks(String name) {
     return right.locks(name);
+  }
+
+  @Override
+  public String originalNamespace() {
+    return right.originalNamespace();
+  }
+
+  @Override
+  public Registration observeLocks(Consumer<LockUsage> observer) {
+    return right.observeLocks(observer);
+  }
+
+  @Override
+  public Optional<NodeView> watched(String node) {
+    return right.watched(node);
+  }
+
+  @Override
+  public long wallMillis() {
+    return right.wallMillis();
+  }
+
+  @Override
+  public List<VoterGroup> voters() {
+    return right.voters();
+  }
+
+  @Override
+  public void leaveElections() {
+    right.leaveElections();
   }
 
   @Override
@@ -174,6 +211,21 @@ class MutantElections implements Elections {
     @Override
     public Optional<Leadership> leadership() {
       return right.leadership().map(this::wrap);
+    }
+
+    @Override
+    public void reportRefusedWrite() {
+      right.reportRefusedWrite();
+    }
+
+    @Override
+    public long refusedWrites() {
+      return right.refusedWrites();
+    }
+
+    @Override
+    public JobHistory jobs(Set<String> names) {
+      return right.jobs(names);
     }
 
     @Override

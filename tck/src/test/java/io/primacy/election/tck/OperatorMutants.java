@@ -10,12 +10,15 @@ import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.HandoverOutcome;
+import io.primacy.election.LastRecovery;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.StoreMove;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.MutantElections.MutantElection;
 import java.time.Duration;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /** Defects in directives and requests of operators. */
 final class OperatorMutants {
@@ -157,6 +161,36 @@ final class OperatorMutants {
     @Override
     public CompletionStage<Map<Actor, String>> certificates(String election) {
       return right.certificates(election);
+    }
+
+    @Override
+    public CompletionStage<List<VoterGroup>> voters() {
+      return right.voters();
+    }
+
+    @Override
+    public CompletionStage<Void> accept(Actor by, boolean force) {
+      return right.accept(by, force);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> pendingRecovery() {
+      return right.pendingRecovery();
+    }
+
+    @Override
+    public CompletionStage<Optional<LastRecovery>> lastRecovery() {
+      return right.lastRecovery();
+    }
+
+    @Override
+    public CompletionStage<Optional<StoreMove>> pendingMove() {
+      return right.pendingMove();
+    }
+
+    @Override
+    public CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
+      return right.move(by, force, progress);
     }
 
     @Override

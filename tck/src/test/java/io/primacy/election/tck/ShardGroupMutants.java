@@ -173,6 +173,11 @@ final class ShardGroupMutants {
     }
 
     @Override
+    public void fail(Throwable cause) {
+      owned.fail(cause);
+    }
+
+    @Override
     public ShardLocks locks() {
       return owned.locks();
     }

@@ -96,26 +96,7 @@ public final class JdbcLogin {
     T open(JdbcLogin server) throws SQLException;
   }
 
-  /**
-   * Connects to the first suitable server. Use {@link ServerChoice} unless at most one of them can
-   * accept writes.
-   *
-   * @param servers the servers to try, at least one
-   * @throws SQLException if none is suitable. An error that a server returned takes precedence over
-   *     a server that is unreachable or is not the primary
-   */
-  public static <T> T openFirst(List<JdbcLogin> servers, Opener<T> opener) throws SQLException {
-    List<SQLException> refusals = new ArrayList<>();
-    for (JdbcLogin server : servers) {
-      try {
-        return opener.open(server);
-      } catch (SQLException e) {
-        refusals.add(e);
-      }
-    }
-    throw mostInformative(refusals);
-  }
-
+  /** Prefers an error that a server returned to a server that is unreachable or not the primary. */
   static SQLException mostInformative(List<SQLException> refusals) {
     return Collections.max(refusals, Comparator.comparingInt(JdbcLogin::importance));
   }

@@ -1,8 +1,5 @@
 package io.primacy.election.spi.jdbc;
 
-import io.primacy.election.internal.Durations;
-import io.primacy.election.spi.BackendException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,24 +11,13 @@ import java.util.Optional;
  */
 public final class ServerMemory {
 
-  private final String database;
-  private final long secondsToWait;
   private final Map<String, Long> versionsByPath = new HashMap<>();
   private long highest;
 
-  /**
-   * @param database the product name for messages: "PostgreSQL"
-   * @param lease how long a node can lead after the old server has stopped
-   */
-  public ServerMemory(String database, Duration lease) {
-    this.database = database;
-    // Wait 1.25 leases, rounded up to seconds, to leave a margin for clock drift.
-    this.secondsToWait = 1 + Durations.capped(lease).toMillis() * 5 / 4000;
-  }
+  /** Creates a memory that has seen no record. */
+  public ServerMemory() {}
 
   private ServerMemory(ServerMemory original) {
-    this.database = original.database;
-    this.secondsToWait = original.secondsToWait;
     remember(original.versionsByPath);
     this.highest = original.highest;
   }
@@ -44,14 +30,6 @@ public final class ServerMemory {
   /** Returns the highest version of all records. */
   public long highest() {
     return highest;
-  }
-
-  /**
-   * Returns how long an administrator must wait until nodes that cannot reach the new server have
-   * stopped leading.
-   */
-  public long secondsToWait() {
-    return secondsToWait;
   }
 
   /** Returns whether all these versions, given by record path, are already remembered. */
@@ -90,24 +68,5 @@ public final class ServerMemory {
   public void remember(Map<String, Long> versions) {
     versionsByPath.putAll(versions);
     versions.values().forEach(version -> highest = Math.max(highest, version));
-  }
-
-  /**
-   * Returns the exception that refuses a server until an administrator accepts it.
-   *
-   * @param found the evidence that the server has been replaced, or lacks commits
-   * @param acceptance the SQL that accepts the server, and waits for {@link #secondsToWait} first
-   */
-  public BackendException refusal(String found, String acceptance) {
-    return BackendException.refused(
-        database
-            + " may lack commits that Primacy relies on: "
-            + found
-            + ". No node leads until an administrator accepts this server. Stop the old server for"
-            + " good, then execute the following. It first waits for "
-            + secondsToWait
-            + " s, because a leader can lead for one lease without a server. Increase the number if"
-            + " a node has a longer lease than this one.\n"
-            + acceptance);
   }
 }

@@ -1,12 +1,12 @@
 package io.primacy.election.spi.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JdbcLoginTest {
@@ -28,25 +28,14 @@ class JdbcLoginTest {
   }
 
   @Test
-  void theFirstSuitableServerIsOpened() throws SQLException {
-    assertThat(open(List.of("down", "replica", "one", "two"))).isEqualTo("one");
+  void withoutASuitableServerTheMostTellingErrorIsChosen() {
+    assertThat(mostInformative("replica", "password", "down")).hasMessage("password");
+    assertThat(mostInformative("replica", "down")).hasMessage("down");
   }
 
-  @Test
-  void withoutASuitableServerTheMostTellingErrorIsThrown() {
-    assertThatThrownBy(() -> open(List.of("replica", "password", "down"))).hasMessage("password");
-    assertThatThrownBy(() -> open(List.of("replica", "down"))).hasMessage("down");
-  }
-
-  private static String open(List<String> servers) throws SQLException {
-    return JdbcLogin.openFirst(
-        servers.stream().map(JdbcLoginTest::login).toList(),
-        server -> {
-          if (REFUSALS.containsKey(server.url())) {
-            throw new SQLException(server.url(), REFUSALS.get(server.url()));
-          }
-          return server.url();
-        });
+  private static Exception mostInformative(String... servers) {
+    return JdbcLogin.mostInformative(
+        Stream.of(servers).map(server -> new SQLException(server, REFUSALS.get(server))).toList());
   }
 
   private static JdbcLogin login(String url) {

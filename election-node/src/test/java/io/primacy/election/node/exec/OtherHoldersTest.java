@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.node.exec.OtherHolders.Reading;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -73,7 +75,17 @@ class OtherHoldersTest {
   private static Optional<NodeView> session(String node, long incarnation, long version) {
     return Optional.of(
         new NodeView(
-            node, true, version, incarnation, true, Duration.ofSeconds(10), OptionalLong.empty()));
+            node,
+            true,
+            version,
+            incarnation,
+            true,
+            Duration.ofSeconds(10),
+            OptionalLong.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            Interruptions.NONE));
   }
 
   private static Transition change(long token, String to, String from, String cause, long at) {

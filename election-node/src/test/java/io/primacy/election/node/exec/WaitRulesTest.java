@@ -2,6 +2,7 @@ package io.primacy.election.node.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import io.primacy.election.internal.RecoveryTexts;
@@ -40,7 +41,9 @@ class WaitRulesTest {
             Duration.ZERO,
             Renewals.NONE,
             "no answer",
-            Optional.ofNullable(refusal));
+            Optional.ofNullable(refusal),
+            Interruptions.NONE,
+            Duration.ZERO);
     WaitRules.Progress progress = WaitRules.Progress.startingAt(0);
     Optional<WaitRules.GiveUp> result = Optional.empty();
     for (int second = 1; second <= end; second++) {

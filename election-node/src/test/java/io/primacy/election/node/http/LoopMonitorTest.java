@@ -3,9 +3,11 @@ package io.primacy.election.node.http;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LoopMonitorTest {
@@ -46,13 +48,29 @@ class LoopMonitorTest {
   @Test
   void aSessionThatIsStillOpeningDoesNotCountAsAStall() {
     SessionView waits =
-        new SessionView(SessionView.State.OPENING, 1, Duration.ZERO, Renewals.NONE, "");
+        new SessionView(
+            SessionView.State.OPENING,
+            1,
+            Duration.ZERO,
+            Renewals.NONE,
+            "",
+            Optional.empty(),
+            Interruptions.NONE,
+            Duration.ZERO);
     pulse.checkLoopIsRunning(waits);
     now += 10 * LEASE.toNanos();
     assertTrue(pulse.checkLoopIsRunning(waits));
   }
 
   private static SessionView open(long incarnation, Duration remaining) {
-    return new SessionView(SessionView.State.OPEN, incarnation, remaining, Renewals.NONE, "");
+    return new SessionView(
+        SessionView.State.OPEN,
+        incarnation,
+        remaining,
+        Renewals.NONE,
+        "",
+        Optional.empty(),
+        Interruptions.NONE,
+        Duration.ZERO);
   }
 }

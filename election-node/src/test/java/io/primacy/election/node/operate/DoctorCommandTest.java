@@ -12,6 +12,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
@@ -248,7 +249,10 @@ class DoctorCommandTest {
         OptionalLong.of(NOW.toEpochMilli()),
         application.isEmpty()
             ? Optional.empty()
-            : Optional.of(new Application(application, Set.of())));
+            : Optional.of(new Application(application, Set.of())),
+        Optional.empty(),
+        Map.of(),
+        Interruptions.NONE);
   }
 
   private static ElectionView view(

@@ -6,6 +6,7 @@ import io.primacy.election.Directives;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Duration;
@@ -67,7 +68,18 @@ class LostLeadersTest {
             List.of(),
             0);
     NodeView session =
-        new NodeView("b", true, 1, 1, true, Duration.ofSeconds(10), OptionalLong.empty());
+        new NodeView(
+            "b",
+            true,
+            1,
+            1,
+            true,
+            Duration.ofSeconds(10),
+            OptionalLong.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            Interruptions.NONE);
 
     LostLeaders lost =
         new LostLeaders(

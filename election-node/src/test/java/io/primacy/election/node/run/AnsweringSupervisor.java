@@ -1,6 +1,7 @@
 package io.primacy.election.node.run;
 
 import io.primacy.election.Elections;
+import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import java.io.BufferedReader;
@@ -16,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -80,7 +82,15 @@ public final class AnsweringSupervisor implements AutoCloseable {
 
   private static Elections elections() {
     SessionView session =
-        new SessionView(SessionView.State.OPEN, 1, Duration.ofSeconds(9), Renewals.NONE, "");
+        new SessionView(
+            SessionView.State.OPEN,
+            1,
+            Duration.ofSeconds(9),
+            Renewals.NONE,
+            "",
+            Optional.empty(),
+            Interruptions.NONE,
+            Duration.ZERO);
     return (Elections)
         Proxy.newProxyInstance(
             Elections.class.getClassLoader(),

@@ -112,7 +112,8 @@ class HealthWatchTest {
 
     first.verdict = HealthCheck.Result.unhealthy("stand still");
 
-    Duration promised = RHYTHM.longestUntilUnhealthy().plusSeconds(1);
+    Duration promised =
+        RHYTHM.every().multipliedBy(RHYTHM.fall()).plus(RHYTHM.timeout()).plusSeconds(1);
     assertTrue(time.runUntil(() -> second.leads("ledger"), promised), () -> "" + first.events);
     assertFalse(first.leads("ledger"));
     first.verdict = HealthCheck.Result.healthy("");

@@ -54,14 +54,6 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
     return new Schedule(every, timeout, failures, rise);
   }
 
-  /**
-   * Returns the longest time until a permanent failure makes the result unhealthy, if the timeout
-   * is less than {@code every}. Otherwise, a check that times out can take twice as long.
-   */
-  public Duration longestUntilUnhealthy() {
-    return every.multipliedBy(fall).plus(timeout);
-  }
-
   private static void checkDuration(String name, Duration value, List<String> problems) {
     if (value.compareTo(MIN_DURATION) < 0 || value.compareTo(MAX_DURATION) > 0) {
       problems.add(

@@ -193,7 +193,7 @@ class HealthMonitorTest {
     time.advance(Duration.ofMillis(1));
     assertEquals("dies well", heard.of("dies").get(1));
 
-    time.advance(RHYTHM.longestUntilUnhealthy());
+    time.advance(RHYTHM.every().multipliedBy(RHYTHM.fall()).plus(RHYTHM.timeout()));
 
     assertEquals(3, heard.of("dies").size(), this::views);
   }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.service.SessionState;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,19 @@ class RenewalTimesTest {
 
   /* Reads a session that was renewed at a time on the clock of the node. */
   private SessionState read(long version, long renewedAt) {
-    NodeView read = new NodeView("n2", true, version, 1, true, LEASE, OptionalLong.of(renewedAt));
+    NodeView read =
+        new NodeView(
+            "n2",
+            true,
+            version,
+            1,
+            true,
+            LEASE,
+            OptionalLong.of(renewedAt),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            Interruptions.NONE);
     NodeView corrected = times.correct(read, now * 1_000_000, now);
     return SessionState.of(corrected, 1, now);
   }
