@@ -420,7 +420,7 @@ final class ClientListener implements AutoCloseable {
           if (value.length > StoredRecord.MAX_BYTES) {
             throw new ProtocolException("it sent a record of " + value.length + " bytes");
           }
-          boolean mayBeRenewal = in.available() == 0 || in.readBoolean(); // Older clients omit it.
+          boolean mayBeRenewal = in.readBoolean();
           write(id, path, expected, value, mayBeRenewal);
         }
         case WATCH -> watch(readPath(in));

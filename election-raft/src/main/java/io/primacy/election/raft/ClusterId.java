@@ -10,7 +10,7 @@ import org.jgroups.protocols.raft.LogEntry;
  * Distinguishes a cluster from an earlier one with the same name and members.
  *
  * <p>A leader whose log has no id appends one before anything else. The entry is an ordinary write,
- * so earlier releases replicate it and keep it in their snapshots without knowing what it means.
+ * so it is replicated and kept in snapshots like any record.
  *
  * @param number the id itself, chosen at random
  * @param index the index of the log entry that contains the id
@@ -26,7 +26,10 @@ record ClusterId(long number, long index, long term) {
 
   static final int BYTES = 3 * Long.BYTES;
 
-  /** The lower bound of random terms. Earlier releases count terms from 1, and never reach it. */
+  /**
+   * The lower bound of random terms. Logs that previews 1 to 3 founded count from 1, and never
+   * reach it.
+   */
   private static final long MIN_RANDOM_TERM = 1L << 32;
 
   private static final long MAX_RANDOM_TERM = 1L << 62;

@@ -14,14 +14,13 @@ import org.jgroups.protocols.raft.LogEntry;
  * The command in a log entry: a conditional write, or a barrier, which changes nothing.
  *
  * <p>Encoded as: {@linkplain Formats format}, kind, request id, expected version, author, path,
- * value, and a CRC32C of all bytes before it. Format 1 has no author.
+ * value, and a CRC32C of all bytes before it.
  *
  * @param author the name in the client's certificate; empty without a certificate
  */
 @SuppressWarnings("ArrayRecordComponent") // The value is opaque and never modified.
 record Command(Kind kind, RequestId id, String author, String path, long expected, byte[] value) {
 
-  private static final int FIRST_FORMAT_WITH_AUTHOR = 2;
   private static final int CHECKSUM_BYTES = Integer.BYTES;
   private static final byte[] EMPTY_VALUE = new byte[0];
 
@@ -70,7 +69,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Encodes this command in a format of at least {@link Formats#UNANNOUNCED}. */
+  /** Encodes this command in a format that this release knows. */
   byte[] encode(int format) {
     byte[] authorBytes = bytes(author);
     byte[] pathBytes = bytes(path);
@@ -84,15 +83,18 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
   }
 
   /**
-   * Returns a command's format, even if this release does not know it; 1 if the bytes are damaged.
+   * Returns a command's format, even if this release does not know it; the oldest if the bytes are
+   * damaged.
    */
   static int format(byte[] bytes, int offset, int length) {
-    return hasValidChecksum(bytes, offset, length) ? bytes[offset] : 1;
+    return hasValidChecksum(bytes, offset, length) ? bytes[offset] : Formats.OLDEST;
   }
 
-  /** Returns the format of a log entry's command; 1 if it has none. */
+  /** Returns the format of a log entry's command; the oldest if it has none. */
   static int format(LogEntry entry) {
-    return entry.internal() ? 1 : format(entry.command(), entry.offset(), entry.length());
+    return entry.internal()
+        ? Formats.OLDEST
+        : format(entry.command(), entry.offset(), entry.length());
   }
 
   /**
@@ -115,7 +117,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
       }
       RequestId id = new RequestId(in.getLong(), in.getLong());
       long expected = in.getLong();
-      String author = format < FIRST_FORMAT_WITH_AUTHOR ? "" : readString(in);
+      String author = readString(in);
       String path = readString(in);
       byte[] value = new byte[in.remaining()];
       in.get(value);

@@ -8,7 +8,6 @@ import org.jgroups.Address;
 import org.jgroups.raft.util.Utils;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.Util;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The formats of the commands in the log and of snapshots. Both share one format number, and a
@@ -27,11 +26,8 @@ final class Formats {
   /** The newest format that this release reads. */
   static final int NEWEST = 2;
 
-  /**
-   * The newest format that is readable by voters that announce nothing, that is, by releases that
-   * predate this class.
-   */
-  static final int UNANNOUNCED = 2;
+  /** The format of the first release, which every voter reads. */
+  static final int OLDEST = 2;
 
   private static final byte[] ANNOUNCEMENT_KEY = Util.stringToBytes("format");
 
@@ -39,9 +35,8 @@ final class Formats {
 
   /**
    * Returns the format of the next command: the newest one that all voters have announced. A voter
-   * that is not connected could come back with an earlier release, so no format newer than {@link
-   * #UNANNOUNCED} is adopted while it is away. A format that is in use stays in use, because each
-   * voter must read it anyway.
+   * that is not connected could come back after a rollback, so no newer format is adopted while it
+   * is away. A format that is in use stays in use, because each voter must read it anyway.
    *
    * @param inUse the newest format of all applied commands
    * @param voters the names of all voters
@@ -50,9 +45,9 @@ final class Formats {
   static int next(int inUse, Collection<String> voters, Map<String, Integer> announced) {
     int common =
         voters.stream()
-            .mapToInt(voter -> announced.getOrDefault(voter, UNANNOUNCED))
+            .mapToInt(voter -> announced.getOrDefault(voter, OLDEST))
             .min()
-            .orElse(UNANNOUNCED);
+            .orElse(OLDEST);
     return Math.max(inUse, common);
   }
 
@@ -68,36 +63,20 @@ final class Formats {
   }
 
   private static int announced(Address voter) {
-    byte[] format = announcement(voter);
-    return format == null || format.length == 0 ? UNANNOUNCED : format[0];
-  }
-
-  /* Returns the format attribute of a voter's address, or null if the voter announces none. */
-  private static byte @Nullable [] announcement(Address voter) {
-    return voter instanceof ExtendedUUID known ? known.get(ANNOUNCEMENT_KEY) : null;
-  }
-
-  /**
-   * Returns whether a voter may receive the log. A voter that announces nothing would skip commands
-   * in a newer format but still acknowledge them. A voter that does announce a format stops at such
-   * a command, which is safe.
-   *
-   * @param inUse the newest format of all applied commands
-   */
-  static boolean mayReceive(Address voter, int inUse) {
-    return inUse <= UNANNOUNCED || announcement(voter) != null;
+    byte[] format = voter instanceof ExtendedUUID known ? known.get(ANNOUNCEMENT_KEY) : null;
+    return format == null || format.length == 0 ? OLDEST : format[0];
   }
 
   static boolean isKnown(int format, int newest) {
-    return format >= 1 && format <= newest;
+    return format >= OLDEST && format <= newest;
   }
 
   /** Returns the error message for an unknown format, with the remedy. */
   static String unknownFormatMessage(String description, int format) {
-    return description
-        + " has format "
-        + format
-        + ", which only a newer version of Primacy reads: install that version again. Nothing was"
-        + " changed.";
+    String explanation =
+        format < OLDEST
+            ? "which no release of Primacy writes: while all other voters run, move this voter's log-dir away and start it with an empty one"
+            : "which only a newer version of Primacy reads: install that version again";
+    return description + " has format " + format + ", " + explanation + ". Nothing was changed.";
   }
 }

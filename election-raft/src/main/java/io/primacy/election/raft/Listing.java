@@ -15,9 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * Lists the paths of all records, page by page. A page is read like a record, so the protocol needs
- * no new message: a voter of an earlier release simply answers that there is no such record.
- * Records are never deleted and keep their order, so a page is identified by the position of its
- * first path.
+ * no message for it. Records are never deleted and keep their order, so a page is identified by the
+ * position of its first path.
  */
 final class Listing {
 

@@ -19,10 +19,7 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
 
   static final LogOrigin EMPTY = new LogOrigin(Optional.empty(), 0);
 
-  /**
-   * The id of the message header that carries the origin. No protocol of an earlier release has
-   * this id, so those releases ignore the header.
-   */
+  /** The id of the message header that carries the origin. No protocol of JGroups has this id. */
   static final short HEADER_ID = 1521;
 
   /** Returns the cluster id, if the log entry that contains it is committed. */
@@ -52,7 +49,7 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
     return committedId().map(localId -> !localId.equals(other)).orElse(committed >= other.index());
   }
 
-  /** Returns the origin of a message's sender; empty if it runs an earlier release. */
+  /** Returns the origin of a message's sender; empty if the message has none. */
   static Optional<LogOrigin> of(Message message) {
     if (!(message.getHeader(HEADER_ID) instanceof TpHeader header)
         || header.clusterName() == null
@@ -69,8 +66,8 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
     ByteBuffer out = ByteBuffer.allocate(Long.BYTES + (id.isPresent() ? ClusterId.BYTES : 0));
     out.putLong(committed);
     id.ifPresent(known -> out.put(known.encode()));
-    // Earlier releases discard a message whose header class they do not know. So the origin travels
-    // in a TpHeader, whose cluster name can hold arbitrary bytes.
+    // The origin travels in a TpHeader, whose cluster name can hold arbitrary bytes. Preview 14
+    // expects it there, and would discard a message with a header class that it does not know.
     return message.putHeaderIfAbsent(HEADER_ID, new TpHeader(out.array()));
   }
 

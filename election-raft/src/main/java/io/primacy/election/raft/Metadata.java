@@ -29,10 +29,8 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
   static final String FILE = "metadata.raft";
 
   /*
-   * A marker file that shows that metadata.raft has a checksum. Earlier releases write
-   * metadata.raft without one, and delete any file of this name when they open a log, so a
-   * temporary downgrade removes the marker as it should. Their own files of this name have
-   * different content.
+   * A marker file that shows that metadata.raft has a checksum. A new log has neither yet.
+   * Existing logs have the marker under this name and with this text, so both must stay.
    */
   private static final String CHECKSUM_MARKER = "entries.raft.tmp";
 
@@ -40,13 +38,6 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
       "metadata.raft has a checksum\n".getBytes(StandardCharsets.UTF_8);
 
   private static final int SIZE = 512;
-
-  /*
-   * The file's size once the log contains a format newer than Formats.UNANNOUNCED. Releases that
-   * announce no format would skip such commands, but they refuse to start with a file of this
-   * size.
-   */
-  private static final int SIZE_WITH_NEW_FORMAT = SIZE + 1;
 
   private static final int CHECKSUM_OFFSET = SIZE - Integer.BYTES;
   private static final int MIN_SIZE = 2 * Long.BYTES;
@@ -68,7 +59,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     boolean hasChecksum =
         Files.exists(mark) && Arrays.equals(DataDirectory.read(mark), CHECKSUM_MARKER_TEXT);
     if (hasChecksum
-        && ((bytes.length != SIZE && bytes.length != SIZE_WITH_NEW_FORMAT)
+        && (bytes.length != SIZE
             || ByteBuffer.wrap(bytes).getInt(CHECKSUM_OFFSET)
                 != checksum(bytes, 0, CHECKSUM_OFFSET))) {
       throw DamagedLog.exception(
@@ -95,16 +86,6 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     out.putInt(CHECKSUM_OFFSET, checksum(out.array(), 0, CHECKSUM_OFFSET));
     file.seek(0);
     file.write(out.array());
-  }
-
-  /**
-   * Records on disk that the log has a format newer than {@link Formats#UNANNOUNCED} from now on.
-   */
-  static void markNewFormat(RandomAccessFile file) throws IOException {
-    if (file.length() < SIZE_WITH_NEW_FORMAT) {
-      file.setLength(SIZE_WITH_NEW_FORMAT);
-      file.getFD().sync();
-    }
   }
 
   /** Records on disk that the file has a checksum from now on. */

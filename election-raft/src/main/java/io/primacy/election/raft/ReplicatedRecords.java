@@ -27,8 +27,6 @@ import java.util.regex.Pattern;
  */
 final class ReplicatedRecords {
 
-  private static final int FIRST_FORMAT_WITH_AUTHORS = 2;
-
   /** Longer paths do not fit into a snapshot. Valid ones have less than 400 characters. */
   private static final int MAX_PATH_LENGTH = 1000;
 
@@ -49,7 +47,7 @@ final class ReplicatedRecords {
   private long size; // Guarded by this.
   private long counter; // Guarded by this.
   private long index; // Guarded by this.
-  private int format = Formats.UNANNOUNCED; // Guarded by this.
+  private int format = Formats.OLDEST; // Guarded by this.
   private volatile LogOrigin origin = LogOrigin.EMPTY;
 
   /**
@@ -202,7 +200,7 @@ final class ReplicatedRecords {
     size = 0;
     counter = 0;
     index = 0;
-    format = Formats.UNANNOUNCED;
+    format = Formats.OLDEST;
     publishOrigin();
   }
 
@@ -229,8 +227,7 @@ final class ReplicatedRecords {
       newSize += size(path, value);
     }
     RecentWrites newRecentWrites = RecentWrites.readFrom(in);
-    Authors newAuthors =
-        newFormat < FIRST_FORMAT_WITH_AUTHORS ? new Authors() : Authors.readFrom(in);
+    Authors newAuthors = Authors.readFrom(in);
     synchronized (this) {
       records = newRecords;
       size = newSize;
@@ -238,7 +235,7 @@ final class ReplicatedRecords {
       authors = newAuthors;
       counter = newCounter;
       index = newIndex;
-      format = Math.max(newFormat, Formats.UNANNOUNCED);
+      format = newFormat;
       publishOrigin();
     }
   }

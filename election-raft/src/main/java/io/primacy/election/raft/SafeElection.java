@@ -192,11 +192,9 @@ final class SafeElection extends ELECTION2 {
     if (!SafeRaft.isFromLeader(header)) {
       return super.down(message);
     }
-    // The destination is null for a broadcast, which voters without the previous entries reject.
-    Address to = message.getDest();
-    boolean mayBeSent =
-        safeRaft.leadsIn(header.currTerm()) && (to == null || safeRaft.maySendTo(to));
-    return mayBeSent ? super.down(safeRaft.originAsLeader().addTo(message)) : null;
+    return safeRaft.leadsIn(header.currTerm())
+        ? super.down(safeRaft.originAsLeader().addTo(message))
+        : null;
   }
 
   @Override

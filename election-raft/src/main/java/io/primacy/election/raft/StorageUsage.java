@@ -7,8 +7,7 @@ import java.util.Optional;
 
 /**
  * Lets an operator command find out how full the store is, by reading a virtual record that the
- * voter generates on request instead of storing it. A voter of an earlier release answers that
- * there is no such record.
+ * voter generates on request instead of storing it.
  */
 final class StorageUsage {
 

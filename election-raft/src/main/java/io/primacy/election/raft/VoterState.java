@@ -5,8 +5,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * What a voter tells its clients about itself. Earlier releases send and read only the first
- * fields.
+ * What a voter tells its clients about itself. A reader ignores further fields, so that a later
+ * release can add some.
  *
  * @param open whether the voter serves reads
  * @param detail why the voter does not serve reads; empty if it does
@@ -14,8 +14,7 @@ import java.io.IOException;
  * @param node the name of the node that it runs in; empty if it is not known
  * @param voter its name in {@code members}; empty if it is not known
  * @param process a random id that tells two processes of one voter apart; empty if it is not known
- * @param awaitsAdmission whether it has yet to catch up for its {@link Admission}. An earlier
- *     release does not send this field, so it is taken to be true until the voter is open
+ * @param awaitsAdmission whether it has yet to catch up for its {@link Admission}
  */
 record VoterState(
     boolean open,
@@ -31,12 +30,12 @@ record VoterState(
     boolean open = in.readBoolean();
     return new VoterState(
         open,
-        readOptionalString(in),
-        readOptionalString(in),
-        readOptionalString(in),
-        readOptionalString(in),
-        readOptionalString(in),
-        in.available() > 0 ? in.readBoolean() : !open);
+        in.readUTF(),
+        in.readUTF(),
+        in.readUTF(),
+        in.readUTF(),
+        in.readUTF(),
+        in.readBoolean());
   }
 
   byte[] encode() {
@@ -51,9 +50,5 @@ record VoterState(
           out.writeUTF(process);
           out.writeBoolean(awaitsAdmission);
         });
-  }
-
-  private static String readOptionalString(DataInputStream in) throws IOException {
-    return in.available() > 0 ? in.readUTF() : "";
   }
 }

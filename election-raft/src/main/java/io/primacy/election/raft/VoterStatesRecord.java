@@ -14,8 +14,7 @@ import java.util.Optional;
 
 /**
  * Encodes the states of all voters as a virtual record, which a voter generates on request instead
- * of storing it. A client then needs to reach only one voter. A voter of an earlier release answers
- * that there is no such record.
+ * of storing it. A client then needs to reach only one voter.
  */
 final class VoterStatesRecord {
 

@@ -20,9 +20,8 @@ final class CertificateRoleTest {
         "CN=alice+OU=primacy-writer,O=Bank; WRITER",
         "CN=x,OU=primacy-voter,OU=primacy-reader; READER",
         "CN=x,OU=loans+OU=primacy-voter+OU=primacy-writer; WRITER",
-        // Earlier releases found these two roles.
-        "CN=n1,OU=primacy-voter+OU=primacy-writer; VOTER",
-        "CN=n1,OU=loans+OU=primacy-reader,OU=primacy-voter; VOTER",
+        "CN=n1,OU=primacy-voter+OU=primacy-writer; WRITER",
+        "CN=n1,OU=loans+OU=primacy-reader,OU=primacy-voter; READER",
         "CN=primacy-voter+OU=loans;",
         "CN=x,OU=loans\\+OU=primacy-voter;"
       })

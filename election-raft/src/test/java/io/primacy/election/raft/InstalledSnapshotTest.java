@@ -74,7 +74,7 @@ final class InstalledSnapshotTest {
     again.closeFiles();
   }
 
-  /* Earlier releases did not sync the commit index of an installation. */
+  /* A stored log can lack the commit index of an installation, which early previews did not sync. */
   @Test
   void entriesAfterTheSnapshotSurviveTheLossOfTheCommitIndex() throws Exception {
     DurableLog log = DurableLog.open(directory, Formats.NEWEST);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Message;
 import org.jgroups.stack.Protocol;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,10 +55,19 @@ final class LogOriginTest {
   @ParameterizedTest
   @CsvSource({"A1, true", "B1, false"})
   void onlyMessagesOfTheSameClusterReachRaft(String sendersId, boolean passes) {
-    LogOrigin local = origin("A1", 5);
+    Message message = origin(sendersId, 9).addTo(new EmptyMessage().src(LoneVoter.address("b")));
+
+    assertThat(filter(origin("A1", 5)).up(message)).isSameAs(passes ? message : null);
+  }
+
+  @Test
+  void aMessageWithoutAnOriginDoesNotReachRaft() {
+    assertThat(filter(origin("A1", 5)).up(new EmptyMessage().src(LoneVoter.address("b")))).isNull();
+  }
+
+  private static ClusterFilter filter(LogOrigin local) {
     ClusterFilter filter =
-        new ClusterFilter(
-            () -> local, new ForeignVoters("a", List.of("a", "b", "c"), () -> local), (short) 1);
+        new ClusterFilter(() -> local, new ForeignVoters("a", List.of("a", "b", "c"), () -> local));
     filter.setUpProtocol(
         new Protocol() {
           @Override
@@ -65,9 +75,7 @@ final class LogOriginTest {
             return message;
           }
         });
-    Message message = origin(sendersId, 9).addTo(new EmptyMessage().src(LoneVoter.address("b")));
-
-    assertThat(filter.up(message)).isSameAs(passes ? message : null);
+    return filter;
   }
 
   private static LogOrigin origin(String id, long committed) {

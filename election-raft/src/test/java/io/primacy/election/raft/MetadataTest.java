@@ -70,12 +70,12 @@ final class MetadataTest {
   }
 
   @Test
-  void aLogOfAnEarlierVersionIsReadAndProtectedFromThenOn() throws Exception {
-    FileBasedLog earlier = earlier();
-    earlier.append(1, entries(4));
-    earlier.currentTerm(5);
-    earlier.votedFor(A);
-    earlier.close();
+  void aLogWithoutAChecksumIsReadAndProtectedFromThenOn() throws Exception {
+    FileBasedLog stock = libraryLog();
+    stock.append(1, entries(4));
+    stock.currentTerm(5);
+    stock.votedFor(A);
+    stock.close();
 
     DurableLog log = open();
     assertEquals(4, log.lastAppended());
@@ -89,38 +89,6 @@ final class MetadataTest {
     bytes[15] ^= 1;
     Files.write(file, bytes);
     assertThrows(BackendException.class, this::open);
-  }
-
-  @Test
-  void anEarlierVersionMayBeUsedInBetween() throws Exception {
-    DurableLog log = open();
-    log.append(1, entries(3));
-    log.currentTerm(5);
-    log.votedFor(A);
-    log.closeFiles();
-
-    FileBasedLog earlier = earlier();
-    assertEquals(3, earlier.lastAppended());
-    assertEquals(5, earlier.currentTerm());
-    assertEquals(A, earlier.votedFor());
-    earlier.append(4, entries(1));
-    earlier.commitIndex(4);
-    earlier.currentTerm(6);
-    earlier.votedFor(B);
-    earlier.close();
-    requireVote(6, B);
-
-    log = open();
-    assertEquals(4, log.lastAppended());
-    log.currentTerm(7);
-    log.votedFor(null);
-    log.closeFiles();
-
-    earlier = earlier();
-    assertNull(earlier.votedFor());
-    earlier.currentTerm(8);
-    earlier.close();
-    requireVote(8, null);
   }
 
   @Test
@@ -163,9 +131,8 @@ final class MetadataTest {
     return DurableLog.open(directory, Formats.NEWEST);
   }
 
-  /* The library's log, as earlier versions of Primacy open it: they delete this file before. */
-  private FileBasedLog earlier() throws Exception {
-    Files.deleteIfExists(directory.resolve("entries.raft.tmp"));
+  /* The library's log, which has no checksum. */
+  private FileBasedLog libraryLog() throws Exception {
     FileBasedLog log = new FileBasedLog();
     log.init(directory.toString(), Map.of());
     return log;

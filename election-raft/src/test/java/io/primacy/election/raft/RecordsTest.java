@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.zip.CRC32C;
 import org.jgroups.protocols.raft.LogEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,24 +209,6 @@ final class RecordsTest {
     RequestId id = new RequestId(1, sequence);
     Command command = Command.write(id, path, expected, TestVoters.bytes(value)).withAuthor(author);
     assertTrue(records.apply(++index, command).changed());
-  }
-
-  @Test
-  void commandsOfEarlierVersionsAreRead() {
-    byte[] text = TestVoters.bytes("a/b/c");
-    ByteBuffer bytes = ByteBuffer.allocate(42);
-    bytes.put((byte) 1).put((byte) 'w').putLong(5).putLong(6).putLong(7);
-    bytes.putShort((short) text.length).put(text).put(TestVoters.bytes("value"));
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), 0, bytes.position());
-    bytes.putInt((int) crc.getValue());
-
-    Command read = Command.decode(bytes.array(), 0, bytes.position());
-
-    assertEquals("a/b/c", read.path());
-    assertEquals("", read.author());
-    assertEquals(7, read.expected());
-    assertArrayEquals(TestVoters.bytes("value"), read.value());
   }
 
   @Test

@@ -323,7 +323,7 @@ final class SingleVoterTest {
       ExtendedUUID announcing = (ExtendedUUID) voter("c");
       announcing.addContents((ExtendedUUID) Formats.announcement(Formats.NEWEST));
 
-      machine.records().markFormatInUse(Formats.UNANNOUNCED + 1);
+      machine.records().markFormatInUse(Formats.OLDEST + 1);
       raft.sendAppendEntriesMessage(voter("b"), new CommitTable.Entry(1));
       assertEquals(0, sent.headers(AppendEntriesRequest.class).size());
       raft.sendAppendEntriesMessage(announcing, new CommitTable.Entry(1));

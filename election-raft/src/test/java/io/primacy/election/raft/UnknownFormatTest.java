@@ -1,8 +1,8 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.raft.Command.RequestId;
@@ -55,31 +55,24 @@ final class UnknownFormatTest {
     }
   }
 
-  /* It would skip the command. But it requires that this file has 512 bytes. */
   @Test
-  void aVersionThatAnnouncesNothingRefusesALogWithANewerFormat(@TempDir Path directory)
-      throws Exception {
-    DurableLog log = DurableLog.open(directory, LATER);
+  void aLogInFormat1IsRefused(@TempDir Path directory) throws Exception {
+    ByteBuffer entries = ByteBuffer.allocate(LogFile.HEADER_BYTES + entry((byte) 1).length());
+    LogFile.writeEntry(entries, 1, entry((byte) 1));
+    DurableLog log = DurableLog.open(directory, Formats.NEWEST);
     log.currentTerm(1);
-    Path metadata = directory.resolve("metadata.raft");
-    log.append(1, new LogEntries().add(entry((byte) 2)));
-    assertEquals(512, Files.size(metadata));
-
-    log.append(2, new LogEntries().add(entry(LATER)));
-    log.commitIndex(2);
     log.closeFiles();
+    Path file = Files.write(directory.resolve(LogFile.ENTRIES), entries.array());
 
-    assertNotEquals(512, Files.size(metadata));
-    LogFile.recover(directory, LATER);
-    DurableLog again = DurableLog.open(directory, LATER);
-    assertEquals(2, again.commitIndex());
-    again.closeFiles();
+    BackendException refused =
+        assertThrows(BackendException.class, () -> DurableLog.open(directory, Formats.NEWEST));
+
+    assertThat(refused).hasMessageContaining("has format 1, which no release of Primacy writes");
+    assertArrayEquals(entries.array(), Files.readAllBytes(file));
   }
 
-  /* Such entries exist in logs of the first version, which skipped them. */
-  @ParameterizedTest
-  @ValueSource(bytes = {1, 2})
-  void anEntryInAKnownFormatThatCannotBeReadIsSkipped(byte format) throws Exception {
+  @Test
+  void anEntryInAKnownFormatThatCannotBeReadIsSkipped() throws Exception {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       voters.awaitLeader();
       for (String id : voters.ids()) {
@@ -97,7 +90,7 @@ final class UnknownFormatTest {
         for (long index = log.lastAppended() + 1; index < next; index++) {
           log.append(index, new LogEntries().add(longest.get(index)));
         }
-        byte[] unknownKind = {format, 'x', 0, 0, 0, 0, 0, 0};
+        byte[] unknownKind = {Formats.NEWEST, 'x', 0, 0, 0, 0, 0, 0};
         log.append(next, new LogEntries().add(withChecksum(longest.currentTerm(), unknownKind)));
         log.commitIndex(next);
       }
