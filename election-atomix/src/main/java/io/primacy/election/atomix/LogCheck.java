@@ -106,9 +106,10 @@ final class LogCheck {
     }
     NewestSegment.delete(logDir);
     if (!segments.isEmpty() && segments.get(0).firstIndex() > 1) {
-      // An earlier release died while replacing its log, and left an empty segment that begins at,
-      // say, entry 101. If the next leader sent entries from 90 on, Atomix would store them under
-      // the wrong indexes.
+      // Stored data of an early preview that died while replacing its log can have an empty segment
+      // that begins at, say, entry 101. If the next leader sent entries from 90 on, Atomix would
+      // store
+      // them under the wrong indexes.
       try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);
       }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request or its reply, as {@link NettyTransport} sends it. The wire format is that of Atomix's
- * messaging, for compatibility with earlier releases of this backend.
+ * messaging, which preview 14 speaks too.
  *
  * @param subject a request's topic; null for a reply
  * @param status {@link #OK}, or the reason why a reply has no content
@@ -115,7 +115,7 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
   static final class Encoder extends MessageToByteEncoder<Object> {
 
     /*
-     * Earlier releases do a reverse lookup of this address, and loopback needs no DNS for that.
+     * The format requires an address here, which no voter uses.
      */
     private static final byte[] ADDRESS = {127, 0, 0, 1};
 

@@ -42,8 +42,8 @@ record TornEntry(Path file, long index, int from, int to) {
     OptionalInt next =
         IntStream.range(offset + 1, used).filter(i -> Segments.hasEntryAt(segment, i)).findFirst();
     if (next.isPresent()) {
-      // Earlier releases erased only the first 160 kB of the entries that a new leader replaced, so
-      // an entry of an older term after a zeroed header is only a leftover.
+      // Previews 1 to 4 erased only the first 160 kB of the entries that a new leader replaced. In
+      // their logs, an entry of an older term after a zeroed header is only a leftover.
       return segment.getLong(offset) == 0
           && Segments.entryAt(segment, next.getAsInt()).term() < term;
     }

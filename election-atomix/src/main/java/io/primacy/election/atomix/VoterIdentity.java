@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a connection leads to the intended voter of the same cluster, since Atomix's messages
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * responses would then count twice. Raft would also mistake another cluster's log for its own if
  * the terms match.
  *
- * <p>Earlier releases do not introduce themselves, and are accepted. Thread-safe.
+ * <p>Thread-safe.
  */
 final class VoterIdentity {
 
@@ -71,11 +70,10 @@ final class VoterIdentity {
   /**
    * Checks a new connection to a voter, and logs the reason for a refusal if it has changed.
    *
-   * @param peer null for an earlier release
    * @return why the connection must not be used; empty if it is accepted
    */
-  Optional<String> check(Address to, @Nullable Introduction peer) {
-    Optional<String> problem = peer == null ? Optional.empty() : mismatch(to, peer);
+  Optional<String> check(Address to, Introduction peer) {
+    Optional<String> problem = mismatch(to, peer);
     if (problem.isEmpty()) {
       problems.remove(to);
     } else if (!problem.get().equals(problems.put(to, problem.get()))) {

@@ -54,7 +54,7 @@ final class ConnectionsTest {
     loop.close();
   }
 
-  /* As in a cluster that is upgraded one node after the other. */
+  /* The library is the reference for the wire format, which must not change between releases. */
   @Test
   void theLibrarysOwnConnectionsAreUnderstood() throws Exception {
     Address own = address();

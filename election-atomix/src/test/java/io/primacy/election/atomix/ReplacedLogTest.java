@@ -93,7 +93,7 @@ final class ReplacedLogTest {
   }
 
   @Test
-  void theEmptyLogOfAnEarlierReleaseAcceptsALeaderWhoseLogBeginsEarlier() {
+  void anEmptyLogThatBeginsLateAcceptsALeaderWhoseLogBeginsEarlier() {
     RaftStorage storage = voters.raft("n1").getStorage();
     voters.stop("n1");
     try (RaftLog stock = storage.openLog()) {
@@ -107,8 +107,8 @@ final class ReplacedLogTest {
   }
 
   @Test
-  void theEmptyLogOfAnEarlierReleaseNeedsReadmission() {
-    asEarlierRelease(stock -> stock.reset(SNAPSHOT));
+  void anEmptyLogThatBeginsLateNeedsReadmission() {
+    withStockWriter(stock -> stock.reset(SNAPSHOT));
     LogCheck.requireIntact(log, AtomixVoter.GROUP); // A start that dies after the check.
 
     assertThat(voters.start("n1").voter().mayVote()).isFalse();
@@ -138,7 +138,7 @@ final class ReplacedLogTest {
 
   @Test
   void aLogThatALeaderShortenedDuringARollbackIsAccepted() {
-    asEarlierRelease(stock -> {
+    withStockWriter(stock -> {
       stock.truncate(5);
       stock.append(new KeepAliveEntry(2, 1, new long[0], new long[0], new long[0]));
     });
@@ -254,7 +254,7 @@ final class ReplacedLogTest {
         .join();
   }
 
-  private void asEarlierRelease(Consumer<RaftLogWriter> change) {
+  private void withStockWriter(Consumer<RaftLogWriter> change) {
     RaftStorage storage = voters.raft("n1").getStorage();
     voters.stop("n1");
     try (RaftLog stock = storage.openLog()) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The highest term that a voter has used, over restarts, damage and other versions. */
+/** The highest term that a voter has used, over restarts and damage. */
 final class StoredTermTest {
 
   @TempDir Path path;
@@ -43,20 +43,22 @@ final class StoredTermTest {
   }
 
   @Test
-  void whatAnEarlierVersionWroteIsRead() throws Exception {
+  void onlyTheEmptyFileOfANewDirectoryNeedsNoChecksum() throws Exception {
     TermFile terms = new TermFile(path);
-    Files.writeString(path.resolve("arrival"), "5 100");
-    assertEquals(Optional.of("5 100"), terms.read());
-    assertEquals(Optional.empty(), terms.term());
-
-    Files.delete(path.resolve("arrival"));
     assertEquals(Optional.empty(), terms.read());
     assertEquals(Optional.empty(), terms.term());
+
+    Files.writeString(path.resolve("arrival"), "");
+    assertEquals(Optional.of(""), terms.read());
+    assertEquals(Optional.empty(), terms.term());
+
+    Files.writeString(path.resolve("arrival"), "5 100");
+    assertThrows(BackendException.class, terms::read);
   }
 
   @Test
   @Tag("service")
-  void theTermIsKeptWithAndWithoutAnEarlierVersionInBetween() throws Exception {
+  void theTermIsKeptIfEitherOfItsFilesIsDamagedOrLost() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       long term = voters.raft("n1").getTerm();
@@ -71,7 +73,7 @@ final class StoredTermTest {
       assertThat(voters.raft("n1").getTerm()).as("the flipped bit counts").isLessThan(term + 1000);
 
       voters.stop("n1");
-      Files.delete(voters.directory("n1").resolve("arrival")); // As an earlier version does.
+      Files.delete(voters.directory("n1").resolve("arrival"));
       voters.start("n1");
       voters.awaitLeader();
       assertThat(voters.raft("n1").getTerm()).isGreaterThanOrEqualTo(term);

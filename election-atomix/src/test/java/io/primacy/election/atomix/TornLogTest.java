@@ -111,7 +111,7 @@ final class TornLogTest {
     }
   }
 
-  /* Earlier releases erased only the first of the entries that a new leader replaced. */
+  /* Logs of previews 1 to 4 have these leftovers, because they erased only the first of the entries that a new leader replaced. */
   @Test
   void theRemainsOfAnEarlierTermAreNotDamage() throws IOException {
     appendInTerm(1);

@@ -1,7 +1,5 @@
 package io.primacy.election.atomix;
 
-import io.atomix.protocols.raft.RaftServer;
-import io.atomix.protocols.raft.impl.RaftContext;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.voters.VoterReports;
@@ -44,23 +42,13 @@ final class VoterReportsTest extends VoterReports<TestVoters> {
   }
 
   @Test
-  void votersOfAnEarlierReleaseAreJudgedByTheirLogs() throws Exception {
+  void aVoterThatDoesNotReportYetIsUnreachable() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
-      voters
-          .ids()
-          .forEach(id -> network(voters.voter(id)).messenger().unsubscribe("primacy-state"));
-      List<ElectionBackend> askers = List.of(voters.voter("n1"));
-      awaitStates(askers, State.UP_TO_DATE, State.UP_TO_DATE, State.UP_TO_DATE);
+      voters.awaitLeader();
+      network(voters.voter("w")).messenger().unsubscribe(VoterSurvey.SUBJECT);
 
-      RaftContext witness = voters.raft("w");
-      witness.getProtocol().unregisterAppendHandler();
-      witness.getThreadContext().execute(() -> witness.transition(RaftServer.Role.INACTIVE));
-      TestVoters.commit(voters.voter("n1"), "a", 0, "one");
-      awaitStates(askers, State.UP_TO_DATE, State.UP_TO_DATE, State.NOT_READY);
-
-      voters.stop("n2");
-      voters.stop("w");
-      awaitStates(askers, State.NOT_READY, State.UNREACHABLE, State.UNREACHABLE);
+      awaitStates(
+          List.of(voters.voter("n1")), State.UP_TO_DATE, State.UP_TO_DATE, State.UNREACHABLE);
     }
   }
 
