@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
-import org.postgresql.PGProperty;
+import org.postgresql.core.ProtocolVersion;
 
 /**
  * Holds elections in a PostgreSQL database, for example the one that the service already uses.
@@ -166,10 +166,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   @Override
   public ElectionBackend open(BackendContext context) {
-    // Older drivers cannot send bytes in the simple query mode, which might show only in a
-    // recovery. The release that fixed this also added this option.
-    new Library("pgJDBC", "org.postgresql:postgresql", "42.7.4 or later", Driver.class)
-        .require(() -> PGProperty.CHANNEL_BINDING);
+    // Older drivers cannot abort a connection, because they check a permission that Java no longer
+    // supports. The release that fixed this also added this class.
+    new Library("pgJDBC", "org.postgresql:postgresql", "42.7.6 or later", Driver.class)
+        .require(() -> ProtocolVersion.class);
     Settings settings = context.settings();
     return new PostgresBackend(
         context,

@@ -51,8 +51,8 @@ final class PostgresRecordSql implements RecordSql {
    * placeholders are the schema (1), READ (2), and the query for the notification channel (3). The
    * two writes return the position and new version of each input that took effect; a row that
    * another transaction has locked is not replaced. announce_changes creates the random secret
-   * behind the channel's name if it is missing. It notifies that channel, and also the one named
-   * after the schema, on which earlier releases listen.
+   * behind the channel's name if it is missing. Nobody can listen before that, so it then notifies
+   * no channel.
    */
   private static final String STATEMENTS =
       """
@@ -83,8 +83,7 @@ final class PostgresRecordSql implements RecordSql {
             WHERE NOT EXISTS (SELECT FROM %1$s.record WHERE path = 'channel')
             ON CONFLICT DO NOTHING)
         SELECT set_config('synchronous_commit', 'off', true),
-          pg_notify(btrim('%1$s', '"'), change),
-          pg_notify(coalesce((%3$s), btrim('%1$s', '"')), change)
+          (SELECT pg_notify(channel, change) FROM (%3$s) AS secret(channel))
         FROM unnest($1) AS change;
       """;
 

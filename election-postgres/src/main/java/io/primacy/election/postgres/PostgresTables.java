@@ -73,7 +73,7 @@ final class PostgresTables {
           + " WHERE NOT EXISTS (SELECT FROM %1$s.server);";
 
   /*
-   * Keeps two nodes from each adding a row to a table that an earlier release created without a
+   * Keeps two nodes from each adding a row to a table that preview 1 created without a
    * primary key. This lock does not block readers.
    */
   private static final String LOCK = "LOCK TABLE %1$s.server IN SHARE ROW EXCLUSIVE MODE; ";

@@ -9,7 +9,7 @@ import java.sql.SQLException;
  * The primary key of the {@code server} table, whose only row names the server on which Primacy's
  * tables were last used. With one row, any column can be the key. PostgreSQL rejects updates to a
  * table without a key once a publication includes it, as any {@code FOR ALL TABLES} publication
- * does. Earlier releases created the table without a key, so this class adds it.
+ * does. Preview 1 created the table without a key, so this class adds it.
  */
 final class ServerKey {
 

@@ -20,8 +20,6 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import io.primacy.postgres.PostgresServer;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,14 +37,10 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.postgresql.PGConnection;
-import org.postgresql.core.BaseConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The connections that a node keeps, and those of the application that it leaves alone. */
 final class ConnectionsTest {
-
-  private static final Login.Route ROUTE = new Login.Route("localhost", true, false);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -105,45 +99,6 @@ final class ConnectionsTest {
             Nodes.source("n1", Nodes.url(server) + "?queryTimeout=1").open("requests")) {
       database.setNetworkTimeout(Duration.ZERO);
       assertEquals(1, database.query("SELECT pg_sleep(2)", row -> {}));
-    }
-  }
-
-  /* As the driver before 42.7.6 on Java 24 and later. .ci/all tests the real one. */
-  @Test
-  @Tag("service")
-  void aDriverThatCannotAbortIsClosedAllTheSame() throws Exception {
-    try (PostgresServer server = PostgresServer.start();
-        Connection real = server.dataSource().getConnection()) {
-      InvocationHandler failingToAbort =
-          (proxy, method, arguments) -> {
-            if (method.getName().equals("abort")) {
-              throw new SecurityException("checking permissions is not supported");
-            }
-            boolean asksForDriver =
-                method.getName().equals("unwrap") && arguments[0] == PGConnection.class;
-            return asksForDriver ? proxy : method.invoke(real, arguments);
-          };
-      Class<?>[] types = {BaseConnection.class};
-      var driver =
-          (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), types, failingToAbort);
-
-      new PostgresConnection(driver, ROUTE, "primacy", "n1", "n1").abort();
-
-      assertThat(real.isClosed()).isTrue();
-    }
-  }
-
-  /* Without its name, a connection that waits for a standby would count as lost. */
-  @Test
-  @Tag("service")
-  void aConnectionGetsItsNameEvenIfTheDriverHasNotSentIt() throws Exception {
-    try (PostgresServer server = PostgresServer.start();
-        PostgresConnection database =
-            new PostgresConnection(
-                server.dataSource().getConnection(), ROUTE, "primacy", "n1 ", "n1 run")) {
-      database.prepareSession(Duration.ofMinutes(1));
-
-      assertThat(database.text("SHOW application_name")).isEqualTo("n1 run");
     }
   }
 

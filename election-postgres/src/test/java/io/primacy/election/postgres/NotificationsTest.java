@@ -45,7 +45,8 @@ final class NotificationsTest {
         ElectionBackend n2 = connected("n2", Nodes.url(server));
         Connection listener = server.dataSource().getConnection();
         Statement statement = listener.createStatement()) {
-      statement.execute("LISTEN primacy");
+      createChannel(n1, statement);
+      statement.execute("LISTEN " + channel(statement));
       AtomicLong seen = new AtomicLong();
       Registration watch = n2.watch(SESSION, seen::set);
 
@@ -58,6 +59,23 @@ final class NotificationsTest {
       assertEquals(
           List.of(opened, closedByAnother, openedAgain), notifiedUpTo(openedAgain, listener));
       watch.close();
+    }
+  }
+
+  /** Any role can listen on a channel whose name it knows. */
+  @Test
+  void changesAreAnnouncedOnlyOnTheSecretChannel() throws Exception {
+    try (PostgresServer server = PostgresServer.start();
+        ElectionBackend n1 = connected("n1", Nodes.url(server));
+        Connection listener = server.dataSource().getConnection();
+        Statement statement = listener.createStatement()) {
+      statement.execute("LISTEN primacy");
+      createChannel(n1, statement);
+      statement.execute("LISTEN " + channel(statement));
+
+      long opened = write(n1, 0);
+
+      assertEquals(List.of(opened), notifiedUpTo(opened, listener));
     }
   }
 
@@ -139,6 +157,18 @@ final class NotificationsTest {
   private static long write(ElectionBackend backend, long expected, WritePurpose purpose)
       throws Exception {
     return committed(get(backend.write(SESSION, expected, new byte[] {1}, purpose)));
+  }
+
+  /* The first change creates the secret from which the channel's name is derived. */
+  private static void createChannel(ElectionBackend backend, Statement statement) throws Exception {
+    committed(get(backend.write(new RecordKey("elections", "first"), 0, new byte[] {1})));
+    await("the channel").until(() -> !channel(statement).isEmpty());
+  }
+
+  private static String channel(Statement statement) throws SQLException {
+    try (ResultSet row = statement.executeQuery(PostgresConnection.CHANNEL.formatted("primacy"))) {
+      return row.next() ? row.getString(1) : "";
+    }
   }
 
   /* Notifications arrive in order, but not necessarily together. */

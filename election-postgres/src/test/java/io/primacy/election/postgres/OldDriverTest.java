@@ -37,6 +37,6 @@ final class OldDriverTest {
             .toList(),
         log);
 
-    assertThat(log).content().contains("has pgJDBC 42.7.3, but this store needs 42.7.4 or later");
+    assertThat(log).content().contains("has pgJDBC 42.7.5, but this store needs 42.7.6 or later");
   }
 }

@@ -53,7 +53,7 @@ final class PublicationTest {
   }
 
   @Test
-  void aTableOfAnEarlierVersionIsGivenItsKey() throws Exception {
+  void aTableOfPreview1IsGivenItsKey() throws Exception {
     createEarlierTables("earlier");
     sql(server, PROMOTE.formatted("earlier"));
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), "schema", "earlier")) {

@@ -8,10 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
-import io.primacy.testing.LogCapture;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.logging.Level;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,50 +153,6 @@ class DiscardedConnectionTest {
       url = server.url();
       killOwnConnection = "select pg_terminate_backend(pg_backend_pid())";
       ledger = Ledger.on(server);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aDriverThatCannotAbortIsClosedAllTheSame(boolean isHidden) throws Exception {
-      try (Pool.Open pool = Pool.HIKARI.open(url)) {
-        DataSource source = failingToAbort(pool.source());
-        Connection connection = new Ledger(isHidden ? Pool.hidingTheDriver(source) : source).open();
-        Connection driver = connection.getMetaData().getConnection().unwrap(Connection.class);
-        execute(driver, INSERT);
-
-        Jdbc.discard(connection);
-
-        assertThat(driver.isClosed()).isTrue();
-        assertThat(new Ledger(pool.source()).lines()).isEmpty();
-      }
-    }
-
-    @Test
-    void aDriverThatCanNeitherAbortNorBeReachedIsReported() throws Exception {
-      try (Pool.Open pool = Pool.HIKARI.open(url);
-          LogCapture log = LogCapture.of(Level.WARNING, JdbcFence.class)) {
-        DataSource source =
-            Pool.intercepting(
-                Pool.hidingTheDriver(failingToAbort(pool.source())),
-                "getMetaData",
-                real -> {
-                  throw new SQLException("This pool has no metadata.");
-                });
-
-        Jdbc.discard(source.getConnection());
-
-        assertThat(log.messages()).singleElement().asString().contains("pgJDBC 42.7.6");
-      }
-    }
-
-    /* As pgJDBC before 42.7.6 on Java 24 and later. -Doldest.drivers tests the real one. */
-    private static DataSource failingToAbort(DataSource source) {
-      return Pool.intercepting(
-          source,
-          "abort",
-          real -> {
-            throw new SecurityException("checking permissions is not supported");
-          });
     }
   }
 

@@ -165,7 +165,7 @@ class MysqlFenceTest {
         connection -> {
           line(connection, 41, "rolled back");
           loseADeadlock(connection);
-          EarlierMysqlFence.enter(ledger, 42); // It ends no connection, so only the check is left.
+          plantToken(42); // It ends no connection, so only the check is left.
           return line(connection, 41, "late");
         };
     assertThrows(StaleTokenException.class, () -> run(first, work, transact));
@@ -204,7 +204,7 @@ class MysqlFenceTest {
         connection -> {
           line(connection, 41, "in time");
           connection.createStatement().execute("create table another (id int)");
-          EarlierMysqlFence.enter(ledger, 42); // It ends no connection, so only the check is left.
+          plantToken(42); // It ends no connection, so only the check is left.
           return line(connection, 41, "late");
         };
     assertThrows(StaleTokenException.class, () -> run(first, work, transact));
@@ -499,5 +499,10 @@ class MysqlFenceTest {
   private static Object line(Connection connection, long token, String word) throws SQLException {
     write(connection, token(token), word);
     return ELECTION;
+  }
+
+  private void plantToken(long token) throws SQLException {
+    ledger.run(
+        "update primacy_fence set token = %d, node = 'n2', process = uuid()".formatted(token));
   }
 }

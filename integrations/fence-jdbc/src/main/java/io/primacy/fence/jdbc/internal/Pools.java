@@ -29,14 +29,8 @@ public final class Pools {
   /** Aborts the driver's connection. The pool replaces it once the caller closes the given one. */
   public static void abort(Connection connection) throws SQLException {
     Connection pooled = withoutProxies(connection);
-    try {
-      if (!evictFromAgroal(pooled) && !connection.isClosed() && !abortBehindC3p0(pooled)) {
-        connection.abort(Runnable::run);
-      }
-    } catch (SQLException | RuntimeException e) {
-      if (!OldPgjdbc.abortAfter(e, pooled)) {
-        throw e;
-      }
+    if (!evictFromAgroal(pooled) && !connection.isClosed() && !abortBehindC3p0(pooled)) {
+      connection.abort(Runnable::run);
     }
   }
 
@@ -128,7 +122,7 @@ public final class Pools {
       return true;
     } catch (ReflectiveOperationException e) {
       // Either the application does not have c3p0, or the driver has failed.
-      return OldPgjdbc.abortAfter(e, connection);
+      return false;
     }
   }
 
