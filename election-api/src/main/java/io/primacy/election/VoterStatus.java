@@ -30,7 +30,9 @@ public record VoterStatus(String name, Optional<String> node, State state, Strin
     /** The voter does not answer. */
     UNREACHABLE,
 
-    /** The store cannot tell, for example because the voter runs an earlier release. */
+    /**
+     * The store cannot tell, for example because a firewall blocks the voter's port for clients.
+     */
     UNKNOWN
   }
 

@@ -21,10 +21,7 @@ public final class ShardMembers {
     return Optional.ofNullable(member.attributes().get(SHARDS));
   }
 
-  /**
-   * Returns the member's failed health checks. The result is empty if all pass, or if the member
-   * runs an earlier release that does not publish them.
-   */
+  /** Returns the member's failed health checks. The result is empty if all pass. */
   public static Optional<String> failedChecks(Candidate member) {
     return Optional.ofNullable(member.attributes().get(HEALTH));
   }

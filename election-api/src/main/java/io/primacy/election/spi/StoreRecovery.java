@@ -167,8 +167,6 @@ public interface StoreRecovery {
    * @param remembered the highest version that this process has seen, on any server
    * @param missingPermission what an administrator must do before this process can finish a
    *     recovery, as complete sentences
-   * @param keepsOutOldNodes whether releases without this interface also refuse the store while
-   *     {@code progress} is present
    */
   record Findings(
       String title,
@@ -178,8 +176,7 @@ public interface StoreRecovery {
       Map<String, StoredRecord> records,
       long remembered,
       VersionClock clock,
-      Optional<String> missingPermission,
-      boolean keepsOutOldNodes) {}
+      Optional<String> missingPermission) {}
 
   /**
    * The inspected server, and what is known about others.

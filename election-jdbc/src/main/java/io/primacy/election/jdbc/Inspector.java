@@ -118,10 +118,7 @@ final class Inspector {
             Collections.unmodifiableMap(new HashMap<>(records)),
             known.memory().highest(),
             sql.clock(),
-            sql.missingPermission(),
-            // Earlier releases ignore the owner if the storage is trusted, so the recovery mark
-            // stops them only if it is not.
-            !state.trustsStorage()));
+            sql.missingPermission()));
   }
 
   boolean isOutsideCluster() {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * the server table.
  *
  * @param owner the server or cluster that the server table named when the note was written. If the
- *     table names another one, the note is stale: earlier releases do not update it
+ *     table names another one, the note is stale
  * @param name identifies the server even after it has stopped being the primary
  * @param place identifies the server's installation even after a restore has replaced its data
  * @param otherWritableAddresses the host and port of each other server that accepted writes while

@@ -8,8 +8,7 @@ import java.util.List;
  *
  * @param owner the server or cluster on which the tables were last used; empty if they are new, or
  *     if an administrator has cleared it to allow a switch to another server
- * @param isMarked whether a recovery has replaced the owner with a mark, which earlier releases
- *     interpret as another server
+ * @param isMarked whether a recovery has replaced the owner with a mark
  * @param isPromoted whether this server is known to be a promoted or restored copy of the owner
  * @param names the owners whose commits this server is known to have; the first is the name under
  *     which it would own the tables. That is its own name, or in MySQL its cluster's if it has one.

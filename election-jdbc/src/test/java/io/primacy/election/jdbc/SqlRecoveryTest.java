@@ -39,9 +39,6 @@ final class SqlRecoveryTest extends FakeProcesses {
 
     assertThat(inspection.lostWrites()).contains(Map.of(LEDGER, 1L));
     assertThat(inspection.findings().remembered()).isEqualTo(1);
-    assertThat(inspection.findings().keepsOutOldNodes()).isTrue();
-    replica.trustsStorage = true;
-    assertThat(node.inspect().findings().keepsOutOldNodes()).isFalse();
   }
 
   @Test

@@ -27,8 +27,8 @@ final class MysqlRecoverySql implements RecoverySql {
   private static final Logger LOG = System.getLogger(MysqlRecoverySql.class.getName());
 
   /**
-   * Replaces the name in the server table during a recovery, so that no node uses the tables.
-   * Earlier releases print it in their errors.
+   * Replaces the name in the server table during a recovery, so that no node uses the tables. It is
+   * stored, so its text cannot change.
    */
   static final String RECOVERY_MARK = "a recovery that is under way";
 

@@ -114,7 +114,7 @@ final class MysqlServerChecks {
   static boolean isVerified(String driver, String reportedUrl, Properties options) {
     // MariaDB Connector/J reports the mode in effect, after older options such as
     // trustServerCertificate have overridden it. It omits its default: version 4 then verifies, and
-    // earlier versions do not encrypt at all.
+    // version 3 does not encrypt at all.
     boolean isMariadb = driver.contains("MariaDB");
     StringBuilder all = new StringBuilder(reportedUrl);
     if (!isMariadb) {

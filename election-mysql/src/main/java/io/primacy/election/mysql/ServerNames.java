@@ -12,8 +12,8 @@ import java.util.Map;
  * settings.
  *
  * <p>The names in a replication group depend on the account. One that may not list the members uses
- * the group's name only after another process has introduced it, because nodes of earlier releases
- * with the same account would refuse that name.
+ * the group's name only after another process has introduced it. Preview 14 does the same, and
+ * nodes with the same account must agree on the name.
  */
 final class ServerNames {
 

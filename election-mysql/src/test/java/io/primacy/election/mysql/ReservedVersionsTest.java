@@ -72,14 +72,14 @@ final class ReservedVersionsTest {
   }
 
   @Test
-  void aDeletedRecordOfAnOlderReleaseContinuesWithAHigherVersion() throws Exception {
+  void aDeletedRecordFromOutsideTheReserveContinuesWithAHigherVersion() throws Exception {
     sql("INSERT INTO primacy_record (path, value) VALUES ('test/elections/theirs', '')");
     long version = stored("theirs");
 
     assertThat(createAgain("theirs")).isGreaterThan(version);
   }
 
-  /* A recovery by an older release, the end of the reserve, a clock that went back, and damage. */
+  /* A recovery that left no reserve, the end of the reserve, a clock that went back, and damage. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 
 /** MariaDB, or what {@code -Dmysql.server} names. */
@@ -101,20 +100,6 @@ final class Mysql extends Server {
   @Override
   boolean isMarked() throws SQLException {
     return sql("SELECT history FROM primacy_server").contains("recovery");
-  }
-
-  @Override
-  void acceptAsEarlierReleasesDo(Duration wait) throws SQLException {
-    long origin = Long.parseLong(sql("SELECT MAX(origin) FROM primacy_record")) + 100_001;
-    sql(
-        """
-        SET @waited = NULL, SESSION sql_safe_updates = 0; SET @waited = SLEEP(%d);
-        START TRANSACTION; DELETE FROM primacy_record WHERE @waited = 0;
-        INSERT INTO primacy_record (path, origin, value) SELECT 'accepted', %d, '' FROM DUAL
-        WHERE @waited = 0; DELETE FROM primacy_record WHERE @waited = 0;
-        UPDATE primacy_server SET history = '' WHERE @waited = 0; COMMIT\
-        """
-            .formatted(wait.toSeconds(), origin));
   }
 
   @Override

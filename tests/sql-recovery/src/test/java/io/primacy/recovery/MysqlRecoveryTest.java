@@ -46,7 +46,7 @@ final class MysqlRecoveryTest extends RecoveryScenarios {
 
   @Test
   @Tag("soak")
-  void theGrantsOfEarlierReleasesSufficeForARecovery() throws Exception {
+  void theGrantsForElectionsSufficeForARecovery() throws Exception {
     createTables();
     primary.sql(
         "CREATE USER node; GRANT SELECT, INSERT, UPDATE ON primacy_record TO node;"

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 
 /** PostgreSQL with physical replication. */
 final class Postgres extends Server {
@@ -105,17 +104,6 @@ final class Postgres extends Server {
   @Override
   boolean isMarked() throws SQLException {
     return sql("SELECT system FROM primacy.server").equals("-1");
-  }
-
-  @Override
-  void acceptAsEarlierReleasesDo(Duration wait) throws SQLException {
-    long version = Long.parseLong(sql("SELECT last_value FROM primacy.version")) + 10_000_000_000L;
-    sql(
-        """
-        BEGIN; SELECT pg_sleep(%d); DELETE FROM primacy.record;
-        SELECT setval('primacy.version', %d); UPDATE primacy.server SET system = 0; COMMIT;
-        """
-            .formatted(wait.toSeconds(), version));
   }
 
   @Override

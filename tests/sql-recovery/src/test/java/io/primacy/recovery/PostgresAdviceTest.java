@@ -20,8 +20,8 @@ final class PostgresAdviceTest extends AdviceScenarios {
 
   private static final String MARK = "UPDATE primacy.server SET system = -1";
 
-  /* What a node does that knows nothing of recoveries. */
-  private static final String OLD_NODE_RENEWS =
+  /* What a node does that has not noticed the recovery. */
+  private static final String UNAWARE_NODE_RENEWS =
       """
       INSERT INTO primacy.record
       SELECT 'default/sessions/old', v, convert_to(regexp_replace(convert_from(value, 'UTF8'),
@@ -116,18 +116,6 @@ final class PostgresAdviceTest extends AdviceScenarios {
 
   @Test
   @Tag("soak")
-  void aNodeOfAnEarlierReleaseIsStopped() throws Exception {
-    Node node = startLeader(url(primary), "durability", "managed");
-    primary.sql(OLD_NODE_RENEWS + ";" + MARK);
-    long before = cluster.lastToken();
-
-    runAdvisedCommand(node.awaitReport("An earlier release of Primacy"), primary);
-
-    cluster.awaitLeaderAbove(before);
-  }
-
-  @Test
-  @Tag("soak")
   void theOtherServerThatAcceptsWritesIsStopped() throws Exception {
     Server rival = started(startServer());
     useTables();
@@ -151,7 +139,7 @@ final class PostgresAdviceTest extends AdviceScenarios {
     await("the advice")
         .pollInterval(Duration.ofMillis(200))
         .until(() -> {
-          primary.sql(OLD_NODE_RENEWS);
+          primary.sql(UNAWARE_NODE_RENEWS);
           return report(node.elections).contains("restart these nodes");
         });
 

@@ -14,7 +14,7 @@ final class PostgresRecoveryTest extends RecoveryScenarios {
   }
 
   @Test
-  void grantsOfEarlierReleasesSufficeToElectButRecoveryNeedsAnotherGrant() throws Exception {
+  void aRecoveryNeedsOneMoreGrantThanAnElection() throws Exception {
     createTables();
     primary.sql(
         """

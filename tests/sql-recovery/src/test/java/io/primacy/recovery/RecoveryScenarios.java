@@ -231,25 +231,6 @@ abstract class RecoveryScenarios {
   }
 
   @Test
-  final void theSqlOfEarlierReleasesAcceptsAServerInTheMiddleOfARecovery() throws Exception {
-    Server replica = started(primary.replica());
-    Node node = cluster.start("n1", url(primary, replica), "recovery", "manual");
-    cluster.awaitAll();
-    replica.catchUp(primary);
-    primary.crash();
-    replica.promote();
-    node.awaitReport("The setting recovery is manual");
-    assertTrue(replica.isMarked());
-    long before = cluster.lastToken();
-
-    replica.acceptAsEarlierReleasesDo(LEASE.multipliedBy(5).dividedBy(4).plusSeconds(1));
-
-    cluster.awaitLeaderAbove(before);
-    assertFalse(replica.isMarked());
-    assertEquals(Optional.empty(), get(node.elections.operations().lastRecovery()));
-  }
-
-  @Test
   @Tag("soak")
   final void runningNodesRecoverABackupThatIsRestoredInPlace() throws Exception {
     startTwo(url(primary));

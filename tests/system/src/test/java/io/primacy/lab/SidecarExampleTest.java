@@ -42,13 +42,6 @@ class SidecarExampleTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String PROBE = "/initContainers/0/readinessProbe";
 
-  /* The probe of preview 10, which users have copied. */
-  private static final String RELEASED_SCRIPT =
-      """
-      exec 3<>/dev/tcp/127.0.0.1/8440 && printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3 &&
-        grep -Ec '^primacy_(store_refused.*} 0|session_incarnation.*} [1-9])' <&3
-      """;
-
   @TempDir Path directory;
   private final List<Process> processes = new ArrayList<>();
   private String config;
@@ -119,17 +112,17 @@ class SidecarExampleTest {
       Files.writeString(directory.resolve("pod.yaml"), server.kubeconfig(server.address()));
       Sidecar leader = start().awaitLog("leads payments");
       Sidecar standby = start().awaitLog("is a candidate");
-      assertBothProbes(leader, true);
-      assertBothProbes(standby, true);
+      assertProbe(leader, true);
+      assertProbe(standby, true);
 
       server.allow(List.of("watch"));
-      assertBothProbes(start().awaitLog("answered 403"), false);
-      assertBothProbes(leader.awaitLog("no longer leads"), true);
+      assertProbe(start().awaitLog("answered 403"), false);
+      assertProbe(leader.awaitLog("no longer leads"), true);
 
       kubernetes.stop();
-      assertBothProbes(start().awaitLog("does not accept connections"), true);
-      assertBothProbes(leader, true);
-      assertBothProbes(standby, true);
+      assertProbe(start().awaitLog("does not accept connections"), true);
+      assertProbe(leader, true);
+      assertProbe(standby, true);
 
       programStatus = 204; // The kubelet's own probe of the program accepts it.
       standby.awaitLog("answered 204");
@@ -169,15 +162,11 @@ class SidecarExampleTest {
     return new Sidecar(port, log).awaitLog("started in namespace");
   }
 
-  private void assertBothProbes(Sidecar sidecar, boolean ready) throws Exception {
+  private void assertProbe(Sidecar sidecar, boolean ready) throws Exception {
     HttpResponse<String> answer =
         await("the check passes")
             .until(() -> probe(sidecar), each -> !each.body().contains("health check"));
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(ready ? 200 : 503);
-
-    List<String> script = List.of("bash", "-c", RELEASED_SCRIPT.replace("8440", sidecar.port()));
-    assertThat(Processes.start(script, directory.resolve("probe.log")).waitFor())
-        .isEqualTo(ready ? 0 : 1);
   }
 
   private HttpResponse<String> probe(Sidecar sidecar) throws IOException, InterruptedException {

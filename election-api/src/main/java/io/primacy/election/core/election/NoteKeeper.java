@@ -138,8 +138,7 @@ final class NoteKeeper {
             .flatMap(candidate -> record.notes().coolDownEndedBy(node, candidate.incarnation()));
     if (operator.isPresent()) {
       backOff.end();
-      // The commands of earlier releases mark only the cool-down as ended, so clear the failure
-      // too.
+      // The record has room for only some failures, so the operator may not have marked this one.
       failures.clear();
       coolDown = Optional.empty();
     }

@@ -1,19 +1,11 @@
 package io.primacy.election.core.move;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.primacy.election.core.move.MoveRules.Stage;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.internal.Advice;
-import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +26,6 @@ final class Readiness {
   private final Advice advice;
   private final AtomicBoolean isStarted = new AtomicBoolean();
   private volatile boolean isStopped;
-  private volatile boolean hasUnguardedPeer;
   private volatile @Nullable Boolean isReady; // Null before the first check has ended.
 
   Readiness(StorePair stores) {
@@ -48,24 +39,6 @@ final class Readiness {
     return Boolean.TRUE.equals(isReady) && !isStopped
         ? Optional.of(stores.newStore().state().id())
         : Optional.empty();
-  }
-
-  /**
-   * Notes if a record of the old store is the session of a ready node that would not detect an
-   * automatic recovery of the new store. The next readiness check then forbids such recoveries, see
-   * {@link Reservation#withdrawGuard}.
-   */
-  void observe(RecordKey key, Optional<StoredRecord> found) {
-    StoreState reserved = stores.newStore().state();
-    if (reserved.isGuarded()
-        && key.kind().equals(RecordKinds.SESSIONS)
-        && found
-            .flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
-            .filter(session ->
-                session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove())
-            .isPresent()) {
-      hasUnguardedPeer = true;
-    }
   }
 
   void start() {
@@ -85,7 +58,7 @@ final class Readiness {
     context
         .calls()
         .withTimeoutMultipliedBy(TIMEOUTS_PER_CHECK)
-        .call(this::checkNewStore)
+        .call(call -> stores.checkNewStore(call, /* forWriting= */ true))
         .thenAccept(stage -> {
           if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY && stage != Stage.ARRIVED) {
             throw stores.refusal(stage);
@@ -95,15 +68,6 @@ final class Readiness {
           report(failure);
           context.loop().schedule(context.backend().lease().dividedBy(2), this::check);
         });
-  }
-
-  private CompletableFuture<Stage> checkNewStore(Call call) {
-    return stores
-        .checkNewStore(call, /* forWriting= */ true)
-        .thenCompose(stage ->
-            stage == Stage.PAIRED && hasUnguardedPeer
-                ? stores.reservation().withdrawGuard(call).thenApply(done -> stage)
-                : completedFuture(stage));
   }
 
   private void report(@Nullable Throwable failure) {

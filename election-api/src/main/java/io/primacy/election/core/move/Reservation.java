@@ -81,15 +81,6 @@ record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext con
         .thenRun(() -> {});
   }
 
-  /**
-   * Removes the guard because some node does not make these checks. Every namespace then needs an
-   * operator to recover the store.
-   */
-  CompletableFuture<?> withdrawGuard(Call call) {
-    StoreState state = newStore.state();
-    return state.isGuarded() ? newStore.change(call, state.withGuard(false)) : Call.DONE;
-  }
-
   private CompletableFuture<Optional<Unattended>> unattendedRecovery(Call call) {
     if (!newStore.canBeRecovered() || newStore.state().phase() != StoreState.Phase.ARRIVING) {
       return completedFuture(Optional.empty());

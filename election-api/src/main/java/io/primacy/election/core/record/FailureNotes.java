@@ -24,10 +24,7 @@ public final class FailureNotes {
   static final String FAILURE = "failure";
   static final String FAILED = "failed";
 
-  /**
-   * Limits the failure lines so that they leave room for candidates, because earlier releases never
-   * remove them.
-   */
+  /** Limits the failure lines so that they leave room for candidates. */
   private static final int MAX_FAILURES = 16;
 
   private FailureNotes() {}

@@ -32,9 +32,8 @@ import java.util.stream.Stream;
  * unused token=17
  * </pre>
  *
- * <p>Earlier releases copy these lines without updating them. So each line names the token or the
- * session that it describes, and does not apply to any other. {@link FailureNotes} has further
- * lines.
+ * <p>A line can outlive what it describes. So each line names the token or the session that it
+ * describes, and does not apply to any other. {@link FailureNotes} has further lines.
  */
 public record Notes(List<Line> lines) {
 

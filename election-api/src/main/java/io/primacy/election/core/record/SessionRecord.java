@@ -70,15 +70,18 @@ public record SessionRecord(
   private static final String REFUSED_WRITES = "refused-writes";
 
   /**
-   * The note that says which run the other notes about a process belong to. Older releases do not
-   * know those notes, so they preserve the ones that the previous process left.
+   * The note that says which run the other notes about a process belong to. A stored session can
+   * still have those that a previous process left.
    */
   private static final String PROCESS_RUN = "process-run";
 
   /** The note with the {@linkplain InterruptionHistory interruptions} of this node's renewals. */
   private static final String INTERRUPTIONS = "interruptions";
 
-  /** The note with the run id of a process that takes part in a recovery of the store. */
+  /**
+   * The note with the run id of a process that takes part in a recovery of the store. Only preview
+   * 14 reads it, and would block a recovery for an open session without it.
+   */
   private static final String RECOVERS = "recovers";
 
   /**
@@ -106,7 +109,7 @@ public record SessionRecord(
 
   /**
    * The note with the run id of a process that notices lost writes of a move; see {@link
-   * StoreState#isGuarded}.
+   * StoreState#isGuarded}. Only preview 14 reads it, and would remove the guard without it.
    */
   private static final String GUARDS_MOVE = "guards-move";
 
@@ -180,14 +183,6 @@ public record SessionRecord(
   }
 
   /**
-   * Returns whether the process takes part in recoveries. The note is a run id rather than a flag,
-   * because an older release would preserve a flag that the previous process had set.
-   */
-  public boolean supportsRecovery() {
-    return run.equals(notes.get(RECOVERS));
-  }
-
-  /**
    * Returns a copy that names the store to which its process is ready to move.
    *
    * @param store the id of that store; empty if there is none
@@ -196,10 +191,6 @@ public record SessionRecord(
     return store.isPresent()
         ? withNote(MOVES_TO, run + ":" + store.get()).withNote(GUARDS_MOVE, run)
         : withoutNote(MOVES_TO).withoutNote(GUARDS_MOVE);
-  }
-
-  public boolean guardsMove() {
-    return run.equals(notes.get(GUARDS_MOVE));
   }
 
   /** Returns a copy that says whether its process closes other nodes' expired sessions. */
@@ -213,7 +204,7 @@ public record SessionRecord(
 
   /**
    * Returns whether the process is ready to move to the given store. The run id must match, because
-   * an earlier release preserves the note of the previous process.
+   * the note of a previous process says nothing about this one.
    */
   public boolean isReadyFor(String store) {
     return (run + ":" + store).equals(notes.get(MOVES_TO));

@@ -106,13 +106,6 @@ final class RecoveryMessages {
               + " server is seen to be read-only. A node that crashed or restarted never checks in; then "
               + ACCEPT_ADVICE
               + forCopy;
-      case OLD_NODES ->
-          "An earlier release of Primacy, which would not wait for the recovery, runs as "
-              + formatNodes(blocked.names())
-              + ". Stop these nodes, "
-              + ACCEPT_ADVICE
-              + COPY_ADVICE
-              + ".";
       case MISSING_PERMISSION -> rules.findings().missingPermission().orElseThrow();
       case NO_TOKENS_LEFT ->
           "The next fencing token would exceed 2^53. Check the clock of the server, which shows "

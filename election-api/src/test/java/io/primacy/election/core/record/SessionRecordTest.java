@@ -82,7 +82,7 @@ class SessionRecordTest {
     assertEquals(Optional.of(either), read.writtenBy("", Optional.of(either)).application());
   }
 
-  /** An earlier version preserves what it does not know when it opens a session of its own. */
+  /** A stored session can have the notes of a previous process. */
   @Test
   void anApplicationLeftInTheRecordByAnotherRunIsIgnored() throws UnreadableRecordException {
     Application portal = new Application("portal", Set.of("north"));

@@ -47,7 +47,6 @@ abstract class RecoveryFixture {
   Optional<Map<String, Long>> lostWrites = Optional.empty();
   Optional<Instant> raisedAt = Optional.empty();
   Optional<String> missingPermission = Optional.empty();
-  boolean keepsOutOldNodes = true;
   Duration quietTime = Duration.ZERO;
 
   static RecoveryProgress begunAfter(String... previous) {
@@ -119,8 +118,7 @@ abstract class RecoveryFixture {
             records,
             remembered,
             clock,
-            missingPermission,
-            keepsOutOldNodes);
+            missingPermission);
     SuspectRecords suspect = SuspectRecords.of(records);
     return new RecoveryRules(
         TIMING,

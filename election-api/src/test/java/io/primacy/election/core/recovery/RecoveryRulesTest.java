@@ -13,7 +13,6 @@ import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.recovery.RecoveryRules.Decision;
 import io.primacy.election.core.recovery.RecoveryRules.Obstacle;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
 import java.time.Duration;
@@ -130,21 +129,6 @@ class RecoveryRulesTest extends RecoveryFixture {
     put("shop/sessions/n3", session("y").withCheckIn("r").encode());
     put("shop/sessions/n4", session("z").closedFor(5).encode());
     assertBlocked(Obstacle.MISSING_NODES, N1, "shop/sessions/n2");
-  }
-
-  /* An earlier release keeps the note with which the previous process said that it takes part. */
-  @Test
-  void aNodeOfAnEarlierReleaseBlocksEvenThePolicyAlwaysUnlessTheStoreKeepsItOut() {
-    policy = Policy.ALWAYS;
-    put(N1, session("x").withNote("recovers", "before").encode());
-    put("shop/sessions/n2", session("y").withRecoverySupport().encode());
-    put("shop/sessions/n3", session("z").closedFor(5).encode());
-    assertThat(saved().evidence()).isPresent();
-
-    keepsOutOldNodes = false;
-    assertBlocked(Obstacle.OLD_NODES, N1);
-    records.remove(N1);
-    assertThat(saved().evidence()).isPresent();
   }
 
   @Test

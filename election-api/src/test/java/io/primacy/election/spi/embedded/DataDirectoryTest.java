@@ -79,7 +79,7 @@ final class DataDirectoryTest {
     openWithLog();
     for (String name : FILES) {
       assertEquals("rw-------", permissions(path.resolve(name)), name);
-      Files.setPosixFilePermissions( // As earlier versions did.
+      Files.setPosixFilePermissions( // As after a restore.
           path.resolve(name), PosixFilePermissions.fromString("rw-r--r--"));
     }
 

@@ -341,7 +341,7 @@ class MovePremisesTest extends StoresFixture {
     assertThat(state(old).base()).isEqualTo(EARLIER_BASE);
   }
 
-  /* An earlier release keeps the note with which the previous process said that it was ready. */
+  /* The note with which the previous process said that it was ready does not count. */
   @Test
   void aNodeThatRestartsUnreadyAfterTheFirstScanStopsTheMove() {
     SessionRecord ready = session("x", Map.of()).withReadinessFor(Optional.of("second"));

@@ -96,7 +96,7 @@ class ElectionNotesTest extends ManualNodeFixture {
   }
 
   @Test
-  void notesThatAnEarlierReleaseCopiedIntoTheNextEpochAreVoid() {
+  void storedNotesAboutAnEarlierEpochAreVoid() {
     store.put(
         LEDGER,
         """

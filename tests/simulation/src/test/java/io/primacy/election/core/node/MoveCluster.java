@@ -35,19 +35,11 @@ final class MoveCluster {
 
   static final long LEASE = Duration.ofMillis(400).toNanos();
 
-  /**
-   * The configuration of a process.
-   *
-   * @param knowsMoves false for a release from before moves existed
-   */
-  record Stores(MoveStore store, @Nullable MoveStore moveFrom, boolean knowsMoves) {
+  /** The configuration of a process. */
+  record Stores(MoveStore store, @Nullable MoveStore moveFrom) {
 
     Stores(MoveStore store) {
-      this(store, null, true);
-    }
-
-    Stores(MoveStore store, MoveStore moveFrom) {
-      this(store, moveFrom, true);
+      this(store, null);
     }
   }
 
@@ -118,18 +110,18 @@ final class MoveCluster {
       ElectionsConfig.Builder builder =
           ElectionsConfig.builder()
               .node(name)
-              .provider(provider(stores.store, stores.knowsMoves))
+              .provider(provider(stores.store))
               .lease(Duration.ofNanos(LEASE));
       if (stores.moveFrom != null) {
-        builder.moveFrom(provider(stores.moveFrom, true));
+        builder.moveFrom(provider(stores.moveFrom));
       }
       this.config = isCommand ? builder.build().asClientOnly() : builder.build();
       this.node = Node.open(config, machine, safety);
       processes.add(this);
     }
 
-    private ElectionProvider provider(MoveStore store, boolean knowsMoves) {
-      return store.provider(machine, link(store), knowsMoves, this::sent);
+    private ElectionProvider provider(MoveStore store) {
+      return store.provider(machine, link(store), this::sent);
     }
 
     Link link(MoveStore store) {

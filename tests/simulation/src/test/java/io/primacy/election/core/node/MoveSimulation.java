@@ -31,9 +31,6 @@ import java.util.TreeMap;
  * are lost, late or stale, commands compete, records are created and deleted, and nodes run with
  * old, wrong or premature configurations. In a third of those, the versions of the old store jump
  * while the command runs.
- *
- * <p>Nodes of an earlier release campaign only in elections that existed before the move. In a new
- * one they would lead in the old store, which is a documented limit.
  */
 final class MoveSimulation {
 
@@ -139,7 +136,7 @@ final class MoveSimulation {
 
     setFaults(!isCalm);
     if (fault(0.4)) {
-      strays.add(startStray("late", new Stores(from, null, knowsMoves(from))));
+      strays.add(startStray("late", new Stores(from)));
     }
     if (fault(0.3)) {
       addElection();
@@ -280,15 +277,10 @@ final class MoveSimulation {
     }
   }
 
-  /* An earlier release adds no base, so it can only have used the first store. */
-  private boolean knowsMoves(MoveStore store) {
-    return store != stores.get(0) || scheduler.chance(0.5);
-  }
-
   private List<Instance> startStrays(MoveStore from, MoveStore to) {
     List<Instance> strays = new ArrayList<>();
     if (fault(0.3)) {
-      strays.add(startStray("forgotten", new Stores(from, null, knowsMoves(from))));
+      strays.add(startStray("forgotten", new Stores(from)));
     }
     if (fault(0.3)) {
       strays.add(startStray("misspelled", new Stores(new MoveStore(scheduler), from)));

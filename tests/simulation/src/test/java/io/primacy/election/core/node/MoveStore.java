@@ -1,6 +1,5 @@
 package io.primacy.election.core.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.primacy.election.core.record.Line;
@@ -74,40 +73,31 @@ final class MoveStore {
   /**
    * Connects a process.
    *
-   * @param knowsMoves false for a release that reads neither the state of a store nor a mark
    * @param sent is told of each write, just after it was sent
    */
   ElectionProvider provider(
-      FaultyMachine machine,
-      FaultyStore.Link link,
-      boolean knowsMoves,
-      BiConsumer<RecordKey, byte[]> sent) {
+      FaultyMachine machine, FaultyStore.Link link, BiConsumer<RecordKey, byte[]> sent) {
+
     return new TestProvider(context ->
-        new Connection(
-            store.provider(machine, link).open(context), context.namespace(), knowsMoves, sent));
+        new Connection(store.provider(machine, link).open(context), context.namespace(), sent));
   }
 
   private final class Connection implements ElectionBackend {
 
     private final ElectionBackend backend;
     private final String namespace;
-    private final boolean knowsMoves;
     private final BiConsumer<RecordKey, byte[]> sent;
 
-    Connection(
-        ElectionBackend backend,
-        String namespace,
-        boolean knowsMoves,
-        BiConsumer<RecordKey, byte[]> sent) {
+    Connection(ElectionBackend backend, String namespace, BiConsumer<RecordKey, byte[]> sent) {
+
       this.backend = backend;
       this.namespace = namespace;
-      this.knowsMoves = knowsMoves;
       this.sent = sent;
     }
 
     @Override
     public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-      return backend.read(visible(key)).thenApply(this::shown);
+      return backend.read(key).thenApply(this::shown);
     }
 
     @Override
@@ -116,14 +106,14 @@ final class MoveStore {
       if (lastBeforeJump == Long.MAX_VALUE && jumpsAt.test(key)) {
         lastBeforeJump = store.lastVersion();
       }
-      CompletionStage<WriteOutcome> answer = backend.write(visible(key), own(expected), value);
+      CompletionStage<WriteOutcome> answer = backend.write(key, own(expected), value);
       sent.accept(key, value);
       return answer.thenApply(this::shown);
     }
 
     @Override
     public Registration watch(RecordKey key, Hint hint) {
-      return backend.watch(visible(key), own -> hint.mayHaveChanged(own == 0 ? 0 : shown(own)));
+      return backend.watch(key, own -> hint.mayHaveChanged(own == 0 ? 0 : shown(own)));
     }
 
     @Override
@@ -143,10 +133,6 @@ final class MoveStore {
       backend.close();
     }
 
-    private RecordKey visible(RecordKey key) {
-      return knowsMoves || !key.equals(StoreState.KEY) ? key : new RecordKey("never", "written");
-    }
-
     private long shown(long version) {
       return first + version * leap + (version > lastBeforeJump ? JUMP : 0);
     }
@@ -162,10 +148,7 @@ final class MoveStore {
     }
 
     private Optional<StoredRecord> shown(Optional<StoredRecord> found) {
-      boolean isUnreadable = !knowsMoves && MoveMark.parse(found).isPresent();
-      return found.map(record ->
-          new StoredRecord(
-              shown(record.version()), isUnreadable ? "?".getBytes(UTF_8) : record.value()));
+      return found.map(record -> new StoredRecord(shown(record.version()), record.value()));
     }
 
     private WriteOutcome shown(WriteOutcome outcome) {

@@ -3,8 +3,6 @@ package io.primacy.election.core.node;
 import io.primacy.election.Timing;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
-import java.util.HashSet;
-import java.util.Set;
 
 /** What the {@link SimulatedNode}s of one run share: the time, the store and the safety checks. */
 final class SimulatedCluster {
@@ -22,9 +20,6 @@ final class SimulatedCluster {
 
   /** Work that is asked to stop may go on for a while, or for ever. */
   boolean hasSlowWork;
-
-  /** The nodes that start as an {@link EarlierRelease}. */
-  final Set<String> earlierRelease = new HashSet<>();
 
   /** A cluster without defects. */
   SimulatedCluster(long seed) {

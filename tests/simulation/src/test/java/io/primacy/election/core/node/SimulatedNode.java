@@ -74,11 +74,7 @@ final class SimulatedNode {
             ? new TestProvider(context ->
                 new BatchingConnection(network.open(context), cluster.store, machine, context))
             : network;
-    ElectionProvider provider =
-        cluster.earlierRelease.contains(name)
-            ? new TestProvider(context -> new EarlierRelease(store.open(context)))
-            : store;
-    ElectionsConfig config = named.timing(timing).provider(provider).build();
+    ElectionsConfig config = named.timing(timing).provider(store).build();
     process =
         cluster.changesLeases
             ? Node.open(

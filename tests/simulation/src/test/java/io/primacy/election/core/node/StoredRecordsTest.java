@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares every record that a node writes in one long scenario with the golden file {@code
  * stored-records.txt}. Nodes of different versions share these records: a difference is acceptable
- * only if older versions can read the new text.
+ * only if the last release can read the new text.
  */
 class StoredRecordsTest extends ManualNodeFixture {
 

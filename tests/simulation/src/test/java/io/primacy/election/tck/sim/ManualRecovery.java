@@ -90,8 +90,7 @@ public final class ManualRecovery implements StoreRecovery {
             Map.copyOf(records),
             0,
             new VersionClock(Instant.ofEpochMilli(loop.wallMillis()), Instant.EPOCH, 1),
-            Optional.empty(),
-            true);
+            Optional.empty());
 
     @Override
     public Findings findings() {
