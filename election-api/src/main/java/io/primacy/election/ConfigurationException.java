@@ -33,7 +33,7 @@ public final class ConfigurationException extends RuntimeException {
   private ConfigurationException(List<Problem> details, List<String> sentences) {
     super(
         sentences.size() == 1
-            ? sentences.get(0)
+            ? sentences.getFirst()
             : "Invalid configuration:\n  - " + String.join("\n  - ", sentences));
     this.details = List.copyOf(details);
   }

@@ -177,7 +177,7 @@ public final class Providers {
     List<ElectionProvider> matches =
         found.stream().filter(provider -> provider.name().equals(resolvedName)).toList();
     if (matches.size() == 1) {
-      return matches.get(0);
+      return matches.getFirst();
     }
     if (matches.size() > 1) {
       throw new ConfigurationException(List.of(duplicateNameMessage(resolvedName, matches)));

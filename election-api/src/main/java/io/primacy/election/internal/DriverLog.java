@@ -20,7 +20,7 @@ public final class DriverLog {
           Logger.getLogger("org.postgresql.Driver"),
           Logger.getLogger("org.postgresql.util.PGPropertyUtil"));
 
-  private static final ThreadLocal<Boolean> IS_MUTED = ThreadLocal.withInitial(() -> false);
+  private static final ScopedValue<Boolean> IS_MUTED = ScopedValue.newInstance();
 
   /** A call that passes a URL to the drivers. */
   public interface Call<T, X extends Exception> {
@@ -30,7 +30,8 @@ public final class DriverLog {
   private record Muting(@Nullable Filter applicationFilter) implements Filter {
     @Override
     public boolean isLoggable(LogRecord record) {
-      return !IS_MUTED.get() && (applicationFilter == null || applicationFilter.isLoggable(record));
+      return !IS_MUTED.orElse(false)
+          && (applicationFilter == null || applicationFilter.isLoggable(record));
     }
   }
 
@@ -38,12 +39,7 @@ public final class DriverLog {
 
   public static <T, X extends Exception> T muted(Call<T, X> call) throws X {
     install();
-    IS_MUTED.set(true);
-    try {
-      return call.run();
-    } finally {
-      IS_MUTED.remove();
-    }
+    return ScopedValue.where(IS_MUTED, true).call(call::run);
   }
 
   /* Runs before each call, because the application can replace a filter at any time. */

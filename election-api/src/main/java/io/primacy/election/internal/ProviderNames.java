@@ -31,6 +31,6 @@ public final class ProviderNames {
     if (matches.isEmpty() && known.contains(canonical(configured))) {
       return canonical(configured);
     }
-    return matches.size() == 1 ? matches.get(0) : configured;
+    return matches.size() == 1 ? matches.getFirst() : configured;
   }
 }

@@ -37,8 +37,10 @@ record BlockingSessions(BlockingBackend backend) implements SharedSessions {
   }
 
   private static CompletionStage<Boolean> isCommitted(WriteOutcome outcome) {
-    return outcome instanceof WriteOutcome.Unknown unknown
-        ? CompletableFuture.failedFuture(unknown.cause())
-        : completedFuture(outcome instanceof WriteOutcome.Committed);
+    return switch (outcome) {
+      case WriteOutcome.Committed _ -> completedFuture(true);
+      case WriteOutcome.Conflict _ -> completedFuture(false);
+      case WriteOutcome.Unknown(Throwable cause) -> CompletableFuture.failedFuture(cause);
+    };
   }
 }

@@ -94,8 +94,7 @@ public final class Calls {
     Thread closer = Threads.newDaemon(thread, release);
     try {
       closer.start();
-      closer.join(Math.max(1, timeout.toMillis()));
-      if (closer.isAlive()) {
+      if (!closer.join(timeout)) {
         LOG.log(Level.DEBUG, "The backend is still closing in the background: {0}", thread);
       }
     } catch (OutOfMemoryError e) { // Java reports a thread limit as an OutOfMemoryError.

@@ -30,8 +30,8 @@ public final class JvmProxy {
     try {
       List<Proxy> chosen = selector == null ? List.of() : selector.select(URI.create(target));
       return !chosen.isEmpty()
-              && chosen.get(0).type() == proxyType
-              && chosen.get(0).address() instanceof InetSocketAddress proxy
+              && chosen.getFirst().type() == proxyType
+              && chosen.getFirst().address() instanceof InetSocketAddress proxy
           ? " through the JVM's "
               + proxyType
               + " proxy "

@@ -282,7 +282,7 @@ public final class Setting<T> {
     if (values.size() != 1) {
       throw new IllegalArgumentException("write one text, not a list");
     }
-    return parse(values.get(0));
+    return parse(values.getFirst());
   }
 
   /*

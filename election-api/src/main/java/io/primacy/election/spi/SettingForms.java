@@ -34,7 +34,7 @@ final class SettingForms {
   }
 
   static List<String> command(List<String> values) {
-    if (values.isEmpty() || values.get(0).isBlank()) {
+    if (values.isEmpty() || values.getFirst().isBlank()) {
       throw new IllegalArgumentException(COMMAND_HINT);
     }
     return List.copyOf(values);

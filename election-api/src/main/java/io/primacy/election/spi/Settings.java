@@ -143,7 +143,7 @@ public final class Settings {
     }
 
     <T> T parse(Setting<T> setting) {
-      return isList ? setting.parse(values) : setting.parse(values.get(0));
+      return isList ? setting.parse(values) : setting.parse(values.getFirst());
     }
 
     Written withoutSpaces(Setting<?> setting, String key) {

@@ -105,12 +105,13 @@ final class LogCheck {
       return false;
     }
     NewestSegment.delete(logDir);
-    if (!segments.isEmpty() && segments.get(0).firstIndex() > 1) {
+    if (!segments.isEmpty() && segments.getFirst().firstIndex() > 1) {
       // Stored data of an early preview that died while replacing its log can have an empty segment
       // that begins at, say, entry 101. If the next leader sent entries from 90 on, Atomix would
       // store
       // them under the wrong indexes.
-      try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
+      try (FileChannel empty =
+          FileChannel.open(segments.getFirst().file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);
       }
     }
@@ -129,11 +130,11 @@ final class LogCheck {
     if (!Files.exists(logDir.resolve(name + ".meta"))) {
       throw damaged("there are entries, but no file " + name + ".meta with term and vote");
     }
-    long firstIndex = segments.get(0).firstIndex();
+    long firstIndex = segments.getFirst().firstIndex();
     if (firstIndex > latestSnapshotIndex() + 1) {
       throw damaged("it begins with entry " + firstIndex + ", and no snapshot leads up to that");
     }
-    Segment last = segments.get(segments.size() - 1);
+    Segment last = segments.getLast();
     long nextIndex = firstIndex;
     for (Segment segment : segments) {
       if (segment.firstIndex() != nextIndex) {

@@ -149,7 +149,7 @@ final class CheckedRecords implements RecordConnection {
       throws SQLException {
     for (List<Write> batch : splitIntoBatches(writes)) {
       Map<String, Long> versions =
-          batch.get(0).expectedVersion() == 0 ? records.create(batch) : records.replace(batch);
+          batch.getFirst().expectedVersion() == 0 ? records.create(batch) : records.replace(batch);
       committed.putAll(versions);
       history.checkCommitted(versions, historySql);
       // Notify before returning, because the process may exit as soon as it has the result.
@@ -173,7 +173,7 @@ final class CheckedRecords implements RecordConnection {
             batches.add(new ArrayList<>());
             bytes = write.value().length;
           }
-          batches.get(batches.size() - 1).add(write);
+          batches.getLast().add(write);
         }
       }
     }

@@ -48,7 +48,7 @@ public final class Primary<C extends SqlConnection> {
     listedServers.beginSelection();
     try {
       return servers.size() == 1
-          ? connect(servers.get(0))
+          ? connect(servers.getFirst())
           : choice.<WritableServer<C>>open(servers, this::inspect).connection();
     } catch (SQLException e) {
       // SQLSTATE class 08 means a connection error.

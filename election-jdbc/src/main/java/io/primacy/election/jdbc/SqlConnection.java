@@ -24,14 +24,14 @@ public interface SqlConnection extends AutoCloseable {
   default long number(String sql) throws SQLException {
     List<Long> found = new ArrayList<>();
     query(sql, row -> found.add(row.getLong(1)));
-    return found.isEmpty() ? 0 : found.get(0);
+    return found.isEmpty() ? 0 : found.getFirst();
   }
 
   /** Executes a query and returns its result as text, or an empty string if there is no row. */
   default String text(String sql) throws SQLException {
     List<String> found = new ArrayList<>();
     query(sql, row -> found.add(String.valueOf(row.getString(1))));
-    return found.isEmpty() ? "" : found.get(0);
+    return found.isEmpty() ? "" : found.getFirst();
   }
 
   /** Closes the connection without waiting for the server. Any thread may call this. */

@@ -101,7 +101,7 @@ final class MysqlErrors {
   private static String withCause(SQLException e) {
     String message = firstLine(e);
     List<Throwable> causes = causes(e);
-    Throwable rootCause = causes.get(causes.size() - 1);
+    Throwable rootCause = causes.getLast();
     return message.endsWith(LINK_FAILURE)
             && (rootCause instanceof IOException || rootCause instanceof GeneralSecurityException)
             && rootCause.getMessage() != null

@@ -56,7 +56,7 @@ final class MysqlRecoverySql implements RecoverySql {
         "SELECT writes, " + MysqlRecordSql.VALUE + " FROM primacy_record WHERE path = ?",
         row -> found.add(new Row(row.getLong(1), row.getBytes(2))),
         path);
-    return found.isEmpty() ? Row.MISSING : found.get(0);
+    return found.isEmpty() ? Row.MISSING : found.getFirst();
   }
 
   @Override

@@ -68,9 +68,9 @@ record ReservedVersions(long floor, long startTicks, long progressVersion) {
     // The reserve ends once an origin has been drawn after it, as can happen if the server's clock
     // went back. That record may have been deleted since, and must not come back with a lower,
     // reserved version.
-    return found.isEmpty() || Origins.hasDrawnAfter(found.get(0).lastOrigin(), database)
+    return found.isEmpty() || Origins.hasDrawnAfter(found.getFirst().lastOrigin(), database)
         ? Optional.empty()
-        : Optional.of(found.get(0));
+        : Optional.of(found.getFirst());
   }
 
   private static Optional<ReservedVersions> decode(long floor, byte[] value) {

@@ -58,7 +58,7 @@ final class Login {
   static List<JdbcLogin> servers(JdbcLogin login) {
     String type = PGProperty.TARGET_SERVER_TYPE.getName();
     List<String> urls = splitByAuthority(login.url());
-    if (urls.isEmpty() || parseHosts(new JdbcLogin(urls.get(0), login.options())).size() > 1) {
+    if (urls.isEmpty() || parseHosts(new JdbcLogin(urls.getFirst(), login.options())).size() > 1) {
       urls = splitByParameters(login);
     }
     // With one URL per server, Primacy finds the primary itself, so the driver must accept any
@@ -121,7 +121,7 @@ final class Login {
   static String address(JdbcLogin server) {
     List<Host> hosts = parseHosts(server);
     if (!hosts.isEmpty()) {
-      return hosts.get(0).name + ":" + hosts.get(0).port;
+      return hosts.getFirst().name + ":" + hosts.getFirst().port;
     }
     Matcher host = HOSTS.matcher(server.url());
     return host.find() ? host.group(2).replaceFirst(".*@", "") : "";

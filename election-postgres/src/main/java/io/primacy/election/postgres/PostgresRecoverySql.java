@@ -92,7 +92,7 @@ final class PostgresRecoverySql implements RecoverySql {
             + ") FROM %s.record WHERE path = ?",
         row -> found.add(new Row(row.getLong(1), row.getBytes(2))),
         path);
-    return found.isEmpty() ? Row.MISSING : found.get(0);
+    return found.isEmpty() ? Row.MISSING : found.getFirst();
   }
 
   @Override

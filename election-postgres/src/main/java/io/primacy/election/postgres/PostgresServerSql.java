@@ -121,7 +121,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
                   place,
                   row.getBoolean(3) ? Mode.READ_ONLY : mode));
         });
-    return found.get(0);
+    return found.getFirst();
   }
 
   @Override
@@ -167,7 +167,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
     List<Lineage> found = new ArrayList<>();
     database.query(
         LINEAGE, row -> found.add(new Lineage(row.getLong(1), row.getLong(2), row.getBoolean(3))));
-    return found.get(0);
+    return found.getFirst();
   }
 
   /** Returns whether the tables name this server as their owner, or no server yet (system 0). */

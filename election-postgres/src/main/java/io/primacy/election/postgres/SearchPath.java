@@ -137,7 +137,7 @@ final class SearchPath {
             cause
                 + "It comes first there, so the application's next migration can create empty"
                 + " tables that hide those in "
-                + tablesInOtherSchemas.get(0).schema()
+                + tablesInOtherSchemas.getFirst().schema()
                 + ". Before the next start, run this in the database: "
                 + sql
                 + Dialect.END_OF_SQL);

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -343,9 +344,9 @@ final class ReplicatedRecords {
       return recentWrites;
     }
 
-    private static <K, V> void evictEldest(Map<K, V> map, int maxSize) {
+    private static <K, V> void evictEldest(SequencedMap<K, V> map, int maxSize) {
       if (map.size() > maxSize) {
-        map.remove(map.keySet().iterator().next());
+        map.pollFirstEntry();
       }
     }
   }

@@ -34,7 +34,7 @@ record TransportAddress(OwnAddress address, int port) {
   /** Creates the protocols of a stack file, of which the first is the transport. */
   List<Protocol> createProtocols(List<ProtocolConfiguration> configs, boolean usesMulticast)
       throws Exception {
-    Map<String, String> transport = configs.get(0).getProperties();
+    Map<String, String> transport = configs.getFirst().getProperties();
     if (usesMulticast && address.listening().isAnyLocalAddress()) {
       transport.putIfAbsent("bind_addr", multicastInterface().getHostAddress());
     }
@@ -43,7 +43,7 @@ record TransportAddress(OwnAddress address, int port) {
     var attributes = configs.stream().map(config -> new HashMap<>(config.getProperties())).toList();
     List<Protocol> created =
         Configurator.createProtocolsAndInitializeAttrs(configs, new ProtocolStack());
-    restore((TP) created.get(0), wanted);
+    restore((TP) created.getFirst(), wanted);
     for (int i = 1; i < created.size(); i++) {
       if (created.get(i) instanceof MPING discovery) {
         restore(discovery, attributes.get(i));

@@ -31,7 +31,7 @@ public final class FailoverTimes {
       try (ElectionBackend client = voters.client(other)) {
         String record = "round-" + i;
         long version = LocalVoters.commit(client, record, 0, "before");
-        Thread.sleep(SETTLE.toMillis());
+        Thread.sleep(SETTLE);
         long start = System.nanoTime();
         PowerLoss loss = power ? voters.cutPower(killed) : null;
         if (!power) {

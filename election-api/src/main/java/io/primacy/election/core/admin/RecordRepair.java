@@ -191,29 +191,32 @@ final class RecordRepair {
             replacement,
             /* urgent= */ false,
             outcome -> {
-              if (outcome instanceof WriteOutcome.Committed) {
-                onSuccess.run();
-              } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-                // An earlier attempt with an unknown outcome may have succeeded.
-                boolean replaced =
-                    conflict
-                        .current()
-                        .filter(found -> Arrays.equals(found.value(), replacement))
-                        .isPresent();
-                if (replaced) {
-                  onSuccess.run();
-                } else {
-                  failAsChanged();
+              switch (outcome) {
+                case WriteOutcome.Committed _ -> onSuccess.run();
+                case WriteOutcome.Conflict conflict -> {
+                  // An earlier attempt with an unknown outcome may have succeeded.
+                  boolean replaced =
+                      conflict
+                          .current()
+                          .filter(found -> Arrays.equals(found.value(), replacement))
+                          .isPresent();
+                  if (replaced) {
+                    onSuccess.run();
+                  } else {
+                    failAsChanged();
+                  }
                 }
-              } else if (outcome instanceof WriteOutcome.Unknown unknown) {
-                boolean refused = StoreFailures.isRefusal(unknown.cause());
-                if (refused && !mayBeReplaced) {
-                  failAsRefused(StoreFailures.reasonOf(unknown.cause()));
-                  return;
+                case WriteOutcome.Unknown(Throwable cause) -> {
+                  boolean refused = StoreFailures.isRefusal(cause);
+                  if (refused && !mayBeReplaced) {
+                    failAsRefused(StoreFailures.reasonOf(cause));
+                    return;
+                  }
+                  mayBeReplaced |= !refused;
+                  // The retry expects the same version, so the replacement takes effect at most
+                  // once.
+                  tryAgain(() -> write(replacement));
                 }
-                mayBeReplaced |= !refused;
-                // The retry expects the same version, so the replacement takes effect at most once.
-                tryAgain(() -> write(replacement));
               }
             });
   }

@@ -292,17 +292,19 @@ public record ElectionRules(
     }
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
-      Peer.Status status = status(holder, localNode);
-      if (status instanceof Peer.Status.PossiblyLeading leading) {
-        return leading.renewalPostpones()
-            ? new Decision.Wait(Map.of(holder.node(), leading.until()), Timer.NEVER)
-            : new Decision.Wait(leading.until());
-      }
-      if (status instanceof Peer.Status.Expired expired) {
-        return new Decision.CloseSession(holder.node(), expired);
-      }
-      if (status instanceof Peer.Status.Unseen) {
-        return Decision.WAIT; // The first read of its session record triggers the next decision.
+      switch (status(holder, localNode)) {
+        case Peer.Status.PossiblyLeading(long until, boolean renewalPostpones) -> {
+          return renewalPostpones
+              ? new Decision.Wait(Map.of(holder.node(), until), Timer.NEVER)
+              : new Decision.Wait(until);
+        }
+        case Peer.Status.Expired expired -> {
+          return new Decision.CloseSession(holder.node(), expired);
+        }
+        case Peer.Status.Unseen _ -> {
+          return Decision.WAIT; // The first read of its session record triggers the next decision.
+        }
+        case Peer.Status.Gone _ -> {} // The election is vacant.
       }
     }
     Optional<Vacancy> vacancy = state.vacancy().filter(known -> known.concerns(record));
@@ -353,12 +355,14 @@ public record ElectionRules(
       ElectionRecord record, Self localNode, Set<String> affectedNodes, long until) {
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
-      Peer.Status status = status(holder, localNode);
-      if (status instanceof Peer.Status.PossiblyLeading leading) {
-        return new Decision.Wait(Map.of(holder.node(), leading.until()), until);
-      }
-      if (status instanceof Peer.Status.Unseen) {
-        return new Decision.Wait(until);
+      switch (status(holder, localNode)) {
+        case Peer.Status.PossiblyLeading leading -> {
+          return new Decision.Wait(Map.of(holder.node(), leading.until()), until);
+        }
+        case Peer.Status.Unseen _ -> {
+          return new Decision.Wait(until);
+        }
+        case Peer.Status.Expired _, Peer.Status.Gone _ -> {} // Only the pause is in the way.
       }
     }
     Optional<Directive> last =
@@ -424,19 +428,19 @@ public record ElectionRules(
     long until = isConfirmed(record) ? Timer.NEVER : confirmAt(state, record);
     List<Decision.CloseSession> closings = new ArrayList<>();
     for (Candidate other : otherCandidates(record, localNode)) {
-      Peer.Status status = status(other, localNode);
-      if (status instanceof Peer.Status.Expired expired) {
-        closings.add(new Decision.CloseSession(other.node(), expired));
-      } else if (status instanceof Peer.Status.PossiblyLeading leading) {
-        sessionsExpireAt.put(other.node(), leading.until());
-      } else if (status instanceof Peer.Status.Gone) {
-        until = Timer.earlier(until, removableAt(other));
+      switch (status(other, localNode)) {
+        case Peer.Status.Expired expired ->
+            closings.add(new Decision.CloseSession(other.node(), expired));
+        case Peer.Status.PossiblyLeading leading ->
+            sessionsExpireAt.put(other.node(), leading.until());
+        case Peer.Status.Gone _ -> until = Timer.earlier(until, removableAt(other));
+        case Peer.Status.Unseen _ -> {}
       }
     }
     if (!closings.isEmpty()) {
       return new Decision.CloseSession(
-          closings.get(0).node(),
-          closings.get(0).expired(),
+          closings.getFirst().node(),
+          closings.getFirst().expired(),
           List.copyOf(closings.subList(1, Math.min(MAX_SESSIONS_CLOSED_AT_ONCE, closings.size()))));
     }
     Optional<Candidate> localCandidate = record.candidate(localNode.node());

@@ -86,7 +86,12 @@ final class FirstCampaign {
         holder
             .map(found -> rules.status(found, rules.self().orElseThrow()))
             .orElseGet(Peer.Status.Gone::new);
-    if (status instanceof Peer.Status.Gone || status instanceof Peer.Status.Expired) {
+    boolean isVacant =
+        switch (status) {
+          case Peer.Status.Gone _, Peer.Status.Expired _ -> true;
+          case Peer.Status.PossiblyLeading _, Peer.Status.Unseen _ -> false;
+        };
+    if (isVacant) {
       // The other copy may only be failing over. So join only by claiming, after its head start.
       return Optional.of(join.ifFull()).filter(turn -> wasRefused && turn.until() != Timer.NEVER);
     }

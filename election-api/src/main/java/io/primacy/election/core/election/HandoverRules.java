@@ -114,16 +114,13 @@ record HandoverRules(ElectionRules rules) {
   }
 
   Handover next(Handover handover, ElectionState state) {
-    if (handover instanceof Handover.Waiting waiting) {
-      return start(waiting, state);
-    }
-    if (handover instanceof Handover.Stopping stopping) {
-      return trackProgress(stopping, /* wasNamed= */ false, state);
-    }
-    if (handover instanceof Handover.Named named) {
-      return trackProgress(named.before(), /* wasNamed= */ true, state);
-    }
-    return handover;
+    return switch (handover) {
+      case Handover.Waiting waiting -> start(waiting, state);
+      case Handover.Stopping stopping -> trackProgress(stopping, /* wasNamed= */ false, state);
+      case Handover.Named(Handover.Stopping before) ->
+          trackProgress(before, /* wasNamed= */ true, state);
+      case Handover.Ended ended -> ended;
+    };
   }
 
   // ---- Before the work of the leader stops

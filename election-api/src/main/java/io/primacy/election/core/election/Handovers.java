@@ -109,11 +109,13 @@ final class Handovers {
       Handover after = new HandoverRules(rules).next(before, state);
       current = Optional.of(after);
       nextCheck = rules.now() + timing.renewEvery().toNanos() / 4;
-      if (before instanceof Handover.Waiting && after instanceof Handover.Stopping stopping) {
-        started = Optional.of(stopping.request());
-        next = state.endingWith(EndReason.HANDED_OVER, Optional.of(stopping.transfer()));
-      } else if (after instanceof Handover.Ended ended) {
-        end(ended.outcome());
+      switch (after) {
+        case Handover.Stopping stopping when before instanceof Handover.Waiting -> {
+          started = Optional.of(stopping.request());
+          next = state.endingWith(EndReason.HANDED_OVER, Optional.of(stopping.transfer()));
+        }
+        case Handover.Ended ended -> end(ended.outcome());
+        case Handover.Waiting _, Handover.Stopping _, Handover.Named _ -> {}
       }
     }
     if (answer.isPresent() && !answer.equals(next.answer())) {

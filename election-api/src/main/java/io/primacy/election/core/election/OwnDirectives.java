@@ -9,7 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Logs the directives that keep this node from leading. They outlive its process, so a new process
@@ -24,7 +24,7 @@ public final class OwnDirectives {
   private static final int MAX_REMEMBERED = 100;
 
   /* One command can set the same directive in thousands of elections, and one message is enough. */
-  private final Set<Directive> reported = new LinkedHashSet<>();
+  private final SequencedSet<Directive> reported = new LinkedHashSet<>();
 
   private final Advice advice;
 
@@ -44,7 +44,7 @@ public final class OwnDirectives {
       }
     }
     while (reported.size() > MAX_REMEMBERED) {
-      reported.remove(reported.iterator().next());
+      reported.removeFirst();
     }
   }
 

@@ -10,7 +10,7 @@ import io.primacy.election.core.store.CoreContext;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Logs an explanation when a lock is refused and its holder may have crashed. The keys become free
@@ -33,7 +33,7 @@ final class DeadHolderLog {
   private final String setName;
   private final LockScope scope;
   private final CoreContext context;
-  private final Set<Notice> logged = new LinkedHashSet<>();
+  private final SequencedSet<Notice> logged = new LinkedHashSet<>();
 
   DeadHolderLog(String setName, LockScope scope) {
     this.setName = setName;
@@ -92,7 +92,7 @@ final class DeadHolderLog {
 
   private boolean addIfNew(Notice notice) {
     if (logged.size() > MAX_NOTICES) {
-      logged.remove(logged.iterator().next());
+      logged.removeFirst();
     }
     return logged.add(notice);
   }

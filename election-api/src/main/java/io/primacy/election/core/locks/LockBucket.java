@@ -310,32 +310,36 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private void reportPosition(
       Entry entry, QueuePosition position, Map<Holder, Status> statuses, OwnSession session) {
     LockRequest request = entry.request();
-    if (position instanceof QueuePosition.First first) {
-      request.onFirstInQueue(number, first.token(), content.lost(), session);
-    } else if (request.wasFirstIn(number)) {
+    if (!(position instanceof QueuePosition.First) && request.wasFirstIn(number)) {
       request.onClaimLost();
-    } else if (position instanceof QueuePosition.Behind behind) {
-      watch.watchSessions(behind.holders());
-      request.onBlocked(
-          number, isAnyAlive(behind.holders(), statuses) ? WaitReason.QUEUE : WaitReason.STORE);
-    } else if (position instanceof QueuePosition.Blocked blocked) {
-      if (hasNoPendingWrite() && !mayBeStaleFor(entry)) {
-        watch.watchSessions(blocked.holders());
+      return;
+    }
+    switch (position) {
+      case QueuePosition.First(long token) ->
+          request.onFirstInQueue(number, token, content.lost(), session);
+      case QueuePosition.Behind(Set<Holder> holders) -> {
+        watch.watchSessions(holders);
         request.onBlocked(
-            number,
-            isAnyAlive(blocked.holders(), statuses) ? WaitReason.OTHER_REQUEST : WaitReason.STORE);
+            number, isAnyAlive(holders, statuses) ? WaitReason.QUEUE : WaitReason.STORE);
       }
-    } else if (position instanceof QueuePosition.BehindOwn) {
-      request.onBlocked(number, WaitReason.OTHER_REQUEST);
-    } else if (position instanceof QueuePosition.BucketFull) {
-      watch.watchSessions(statuses.keySet());
-      if (entry.responseCount() == responseCount) {
-        record.read(); // What this node saw last may be long out of date.
+      case QueuePosition.Blocked(Set<Holder> holders) -> {
+        if (hasNoPendingWrite() && !mayBeStaleFor(entry)) {
+          watch.watchSessions(holders);
+          request.onBlocked(
+              number, isAnyAlive(holders, statuses) ? WaitReason.OTHER_REQUEST : WaitReason.STORE);
+        }
       }
-      boolean isCertain = entry.responseCount() < responseCount && !statuses.containsValue(UNSEEN);
-      request.onBlocked(number, isCertain ? WaitReason.FULL_BUCKET : WaitReason.STORE);
-    } else {
-      request.onWritePending(number);
+      case QueuePosition.BehindOwn _ -> request.onBlocked(number, WaitReason.OTHER_REQUEST);
+      case QueuePosition.BucketFull _ -> {
+        watch.watchSessions(statuses.keySet());
+        if (entry.responseCount() == responseCount) {
+          record.read(); // What this node saw last may be long out of date.
+        }
+        boolean isCertain =
+            entry.responseCount() < responseCount && !statuses.containsValue(UNSEEN);
+        request.onBlocked(number, isCertain ? WaitReason.FULL_BUCKET : WaitReason.STORE);
+      }
+      case QueuePosition.WritePending _ -> request.onWritePending(number);
     }
   }
 

@@ -75,10 +75,11 @@ final class LockHost {
 
   /** Closes a watched session if it has expired, or schedules another check for its expiry time. */
   void closeIfExpired(Holder holder, Status status) {
-    if (status instanceof Status.Expired expired) {
-      node.peers().closeSession(holder.node(), expired);
-    } else if (status instanceof Status.PossiblyLeading alive && alive.renewalPostpones()) {
-      node.peers().decideAt(holder.node(), alive.until());
+    switch (status) {
+      case Status.Expired expired -> node.peers().closeSession(holder.node(), expired);
+      case Status.PossiblyLeading alive when alive.renewalPostpones() ->
+          node.peers().decideAt(holder.node(), alive.until());
+      case Status.PossiblyLeading _, Status.Gone _, Status.Unseen _ -> {}
     }
   }
 }

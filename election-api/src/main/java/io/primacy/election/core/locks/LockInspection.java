@@ -93,7 +93,7 @@ public final class LockInspection {
     }
     List<LockSetView.Key> keys = new ArrayList<>();
     queues.forEach((key, queue) ->
-        keys.add(new LockSetView.Key(key, queue.get(0), queue.subList(1, queue.size()))));
+        keys.add(new LockSetView.Key(key, queue.getFirst(), queue.subList(1, queue.size()))));
     return new LockSetView(name, keys, sessions);
   }
 

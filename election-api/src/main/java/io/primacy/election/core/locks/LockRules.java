@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Decides what one bucket (a {@link LockRecord}) should contain, and where each request of this
@@ -89,11 +90,16 @@ record LockRules(
      */
     int sessionsAhead() {
       return positions.values().stream()
-          .filter(position ->
-              position instanceof QueuePosition.Behind
-                  || position instanceof QueuePosition.BucketFull)
-          .mapToInt(position ->
-              position instanceof QueuePosition.Behind behind ? behind.holders().size() : 1)
+          .flatMapToInt(position ->
+              switch (position) {
+                case QueuePosition.Behind(Set<Holder> holders) -> IntStream.of(holders.size());
+                case QueuePosition.BucketFull _ -> IntStream.of(1);
+                case QueuePosition.First _,
+                    QueuePosition.Blocked _,
+                    QueuePosition.BehindOwn _,
+                    QueuePosition.WritePending _ ->
+                    IntStream.empty();
+              })
           .min()
           .orElse(0);
     }

@@ -11,7 +11,10 @@ public final class Serial implements Executor {
 
   private static final Logger LOG = System.getLogger(Serial.class.getName());
 
-  /* True while user code runs, so that a blocking call can detect that it would wait for itself. */
+  /*
+   * True while user code runs, so that a blocking call can detect that it would wait for itself.
+   * Binding a scoped value would allocate for each task, which must run even if memory has run out.
+   */
   private static final ThreadLocal<Boolean> IN_USER_CODE = ThreadLocal.withInitial(() -> false);
 
   private final Executor executor;

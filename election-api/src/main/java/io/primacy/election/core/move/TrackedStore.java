@@ -272,9 +272,12 @@ final class TrackedStore {
   }
 
   WriteOutcome translate(WriteOutcome outcome) {
-    return outcome instanceof WriteOutcome.Committed committed
-        ? new WriteOutcome.Committed(committed.version() + base())
-        : new WriteOutcome.Conflict(translate(((WriteOutcome.Conflict) outcome).current()));
+    return switch (outcome) {
+      case WriteOutcome.Committed(long version) -> new WriteOutcome.Committed(version + base());
+      case WriteOutcome.Conflict conflict ->
+          new WriteOutcome.Conflict(translate(conflict.current()));
+      case WriteOutcome.Unknown unknown -> unknown;
+    };
   }
 
   long translateHint(long version) {

@@ -71,8 +71,7 @@ final class EndedRun {
           Threads.start(
               ThreadNames.endedRun(node),
               () -> voterDirectories.forEach(each -> write(each, node)));
-      writer.join(context.timing().callTimeout().toMillis());
-      if (writer.isAlive()) {
+      if (!writer.join(context.timing().callTimeout())) {
         warn(
             "Cannot write "
                 + FILE_NAME

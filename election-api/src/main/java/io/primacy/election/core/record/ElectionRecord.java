@@ -293,9 +293,7 @@ public record ElectionRecord(
   }
 
   public Optional<Transition> lastTransition() {
-    return transitions.isEmpty()
-        ? Optional.empty()
-        : Optional.of(transitions.get(transitions.size() - 1));
+    return transitions.isEmpty() ? Optional.empty() : Optional.of(transitions.getLast());
   }
 
   /** Returns a copy in which a candidate has claimed the election for itself. */
@@ -638,7 +636,7 @@ public record ElectionRecord(
       boolean unconfirmed =
           holder.filter(leader -> !leader.confirmed()).isPresent()
               && !transitions.isEmpty()
-              && transitions.get(transitions.size() - 1).cause().answersRequest();
+              && transitions.getLast().cause().answersRequest();
       if (unconfirmed
           && last >= 0
           && answers.get(last).knownOutcome().filter(HandoverOutcome::isDone).isPresent()) {

@@ -363,7 +363,7 @@ public final class ElectionText {
               node,
               line.count("incarnation"),
               line.lease("lease", 1),
-              (int) Math.max(-MAX_PRIORITY, Math.min(MAX_PRIORITY, priority)),
+              Math.clamp(priority, -MAX_PRIORITY, MAX_PRIORITY),
               line.flag("eligible", "true", "false"),
               line.count("arrival"),
               line.getAll(ATTRIBUTE_PREFIX));

@@ -35,7 +35,7 @@ public record RaiseRecord(
 
   /** Returns the floor of the last raise. */
   public long floor() {
-    return gaps.get(gaps.size() - 1).floor();
+    return gaps.getLast().floor();
   }
 
   /** Encodes the record, omitting the last entries of {@code versions} if it would be too long. */

@@ -53,15 +53,23 @@ final class RecoveryMessages {
 
   private static String describeStep(
       String store, RecoveryRules rules, Decision next, Collection<String> renewing) {
-    if (next instanceof Decision.Blocked blocked) {
-      return describeObstacle(store, rules, blocked);
-    }
-    if (!(next instanceof Decision.Wait wait)) {
-      return "A running node does that automatically if it is safe; without one, "
-          + ACCEPT_ADVICE
-          + COPY_ADVICE
-          + ".";
-    }
+    return switch (next) {
+      case Decision.Blocked blocked -> describeObstacle(store, rules, blocked);
+      case Decision.Wait wait -> describeWait(rules, wait, renewing);
+      case Decision.Done _,
+          Decision.Save _,
+          Decision.CheckIn _,
+          Decision.Raise _,
+          Decision.Finish _ ->
+          "A running node does that automatically if it is safe; without one, "
+              + ACCEPT_ADVICE
+              + COPY_ADVICE
+              + ".";
+    };
+  }
+
+  private static String describeWait(
+      RecoveryRules rules, Decision.Wait wait, Collection<String> renewing) {
     String waiting =
         "The recovery is under way, because %s. It waits %s for the last lease to run out."
             .formatted(

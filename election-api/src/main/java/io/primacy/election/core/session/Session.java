@@ -300,33 +300,30 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   /** Executes the next decision. Returns whether another one is due immediately. */
   private boolean step() {
     pace.updateChoice();
-    Decision decision = rules().next(state());
-    if (decision instanceof Decision.Wait wait) {
-      timer.set(wait.until());
-      return false;
-    }
-    if (decision instanceof Decision.Expire) {
-      loseSession(EndReason.LEASE_EXPIRED, log.describeExpiry(lease()));
-    } else if (decision instanceof Decision.End) {
-      end();
-    } else if (decision instanceof Decision.Read) {
-      read();
-    } else if (decision instanceof Decision.FindName) {
-      names.orElseThrow().search();
-    } else if (decision instanceof Decision.Create) {
-      record.write(
-          /* expectedVersion= */ 0,
-          SessionRecord.fresh(context.leaseMillis()),
-          WritePurpose.OPEN_SESSION);
-    } else if (decision instanceof Decision.Open opening) {
-      hasSentOpen = true;
-      sessionLease.rememberPrevious(seen.session());
-      seen.session().ifPresent(pace::mergeHistory);
-      write(opening.session(), /* staysOpen= */ true, opening.leaseMillis());
-    } else if (decision instanceof Decision.Renew renewal) {
-      write(renewal.session(), /* staysOpen= */ true, renewal.leaseMillis());
-    } else if (decision instanceof Decision.Close closing) {
-      write(closing.session(), /* staysOpen= */ false, closing.leaseMillis());
+    switch (rules().next(state())) {
+      case Decision.Wait(long until) -> {
+        timer.set(until);
+        return false;
+      }
+      case Decision.Expire _ -> loseSession(EndReason.LEASE_EXPIRED, log.describeExpiry(lease()));
+      case Decision.End _ -> end();
+      case Decision.Read _ -> read();
+      case Decision.FindName _ -> names.orElseThrow().search();
+      case Decision.Create _ ->
+          record.write(
+              /* expectedVersion= */ 0,
+              SessionRecord.fresh(context.leaseMillis()),
+              WritePurpose.OPEN_SESSION);
+      case Decision.Open opening -> {
+        hasSentOpen = true;
+        sessionLease.rememberPrevious(seen.session());
+        seen.session().ifPresent(pace::mergeHistory);
+        write(opening.session(), /* staysOpen= */ true, opening.leaseMillis());
+      }
+      case Decision.Renew renewal ->
+          write(renewal.session(), /* staysOpen= */ true, renewal.leaseMillis());
+      case Decision.Close closing ->
+          write(closing.session(), /* staysOpen= */ false, closing.leaseMillis());
     }
     return true;
   }
@@ -473,21 +470,19 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       // An operator has fenced this process, or another process has used its name.
       sessionLease.markIdentityLost();
     }
-    Finding finding = rules().find(state(), content, changed, writes.sequences());
-    if (finding instanceof Finding.Confirmed confirmed) {
-      if (isOpen()) {
-        handleRenewed(confirmed.session());
-      } else {
-        opened(confirmed.session());
+    switch (rules().find(state(), content, changed, writes.sequences())) {
+      case Finding.Confirmed(SessionRecord session) when isOpen() -> handleRenewed(session);
+      case Finding.Confirmed(SessionRecord session) -> opened(session);
+      case Finding.Closed _ -> {
+        hasSentOpen = false;
+        sessionLease.abandon();
       }
-    } else if (finding instanceof Finding.Closed) {
-      hasSentOpen = false;
-      sessionLease.abandon();
-    } else if (finding instanceof Finding.Replaced) {
-      loseSession(EndReason.FENCED, SessionLog.describeReplacement(content));
-    } else if (finding instanceof Finding.NoSession none) {
-      otherProcess = none.other();
-      log.reportOtherProcess(node, otherProcess);
+      case Finding.Replaced _ ->
+          loseSession(EndReason.FENCED, SessionLog.describeReplacement(content));
+      case Finding.NoSession none -> {
+        otherProcess = none.other();
+        log.reportOtherProcess(node, otherProcess);
+      }
     }
   }
 

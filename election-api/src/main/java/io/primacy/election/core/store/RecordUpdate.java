@@ -192,20 +192,22 @@ public final class RecordUpdate<T> {
             value,
             /* urgent= */ false,
             outcome -> {
-              if (outcome instanceof WriteOutcome.Committed committed) {
-                onSuccess.accept(new Found<>(committed.version(), content));
-              } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-                apply(conflict.current(), /* conflict= */ true);
-              } else if (outcome instanceof WriteOutcome.Unknown unknown) {
-                String reason = context.advice().complete(StoreFailures.reasonOf(unknown.cause()));
-                lastFailure = Optional.of(reason);
-                boolean refused = StoreFailures.isRefusal(unknown.cause());
-                if (refused && !mayTakeEffect) {
-                  onFailure.accept(refusalException("change", reason));
-                  return;
+              switch (outcome) {
+                case WriteOutcome.Committed committed ->
+                    onSuccess.accept(new Found<>(committed.version(), content));
+                case WriteOutcome.Conflict conflict ->
+                    apply(conflict.current(), /* conflict= */ true);
+                case WriteOutcome.Unknown(Throwable cause) -> {
+                  String reason = context.advice().complete(StoreFailures.reasonOf(cause));
+                  lastFailure = Optional.of(reason);
+                  boolean refused = StoreFailures.isRefusal(cause);
+                  if (refused && !mayTakeEffect) {
+                    onFailure.accept(refusalException("change", reason));
+                    return;
+                  }
+                  mayTakeEffect |= !refused && content.isPresent();
+                  scheduleRetry();
                 }
-                mayTakeEffect |= !refused && content.isPresent();
-                scheduleRetry();
               }
             });
   }

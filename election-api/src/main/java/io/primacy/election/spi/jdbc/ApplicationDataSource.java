@@ -134,7 +134,7 @@ public final class ApplicationDataSource {
    */
   public JdbcLogin login() {
     List<DataSource> levels = levels();
-    JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.get(levels.size() - 1)));
+    JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.getLast()));
     // The outermost data source that has credentials takes precedence.
     for (DataSource level : levels) {
       Properties credentials = credentials(settingsHolder(level));
@@ -247,7 +247,7 @@ public final class ApplicationDataSource {
   }
 
   private String requireUrl(List<DataSource> levels) {
-    String found = urlOf(levels.get(levels.size() - 1));
+    String found = urlOf(levels.getLast());
     String url = found == null ? null : WRAPPER_DRIVER.matcher(found).replaceFirst("");
     if (url == null || !kind.accepts.test(url)) {
       throw new IllegalArgumentException(

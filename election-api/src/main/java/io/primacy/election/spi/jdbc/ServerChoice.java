@@ -90,7 +90,7 @@ public final class ServerChoice {
     List<C> owners = current.stream().filter(Candidate::ownsTables).toList();
     List<C> rivals = owners.isEmpty() ? current : owners;
     if (rivals.stream().map(Candidate::identity).distinct().count() == 1) {
-      return rivals.get(0);
+      return rivals.getFirst();
     }
     throw BackendException.refused(
         ("%s: the URL of the database lists several servers that accept writes and are not one"

@@ -29,7 +29,7 @@ final class MysqlProxy {
     OptionalLong clientSideId = handshakeId(borrowed.connection());
     // Use an expression, so that a proxy does not answer by itself. The id in the handshake has
     // only 32 bits.
-    long serverSideId = borrowed.queryLongs("select 0 + connection_id()").get(0);
+    long serverSideId = borrowed.queryLongs("select 0 + connection_id()").getFirst();
     return clientSideId.isPresent() && (int) clientSideId.getAsLong() != (int) serverSideId;
   }
 

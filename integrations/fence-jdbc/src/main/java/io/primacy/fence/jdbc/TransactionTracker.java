@@ -243,7 +243,7 @@ final class TransactionTracker {
       }
     }
     mayHaveEndedInMysql |= isMysql() && (hasFailed || StatementKind.canCommitInMysql(kinds));
-    boolean seemsEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
+    boolean seemsEnded = !kinds.isEmpty() && kinds.getLast().endsTransaction();
     if (seemsEnded || (driverIsInAutoCommit && !isBegunInSql)) {
       endUnlessStillOpen(driverIsInAutoCommit, hasFailed);
     }

@@ -62,7 +62,7 @@ final class Episode {
 
   private void storm() throws IOException {
     for (int step = 0; step < 5; step++) {
-      String victim = shuffled(all, random.nextBoolean()).get(0);
+      String victim = shuffled(all, random.nextBoolean()).getFirst();
       int percent = oneOf(List.of(0, 30, 60, 100));
       Links.Rule lossy = lossy(percent);
       cluster.setNetwork(
@@ -107,7 +107,7 @@ final class Episode {
     }
     cluster.requireService(majority);
     cluster.runForWrites(writes);
-    return new Roles(behind, majority.get(0), majority.subList(1, majority.size()));
+    return new Roles(behind, majority.getFirst(), majority.subList(1, majority.size()));
   }
 
   /* The minority begins an election. While one vote is outstanding, a keeper votes and leaves. */
@@ -173,7 +173,7 @@ final class Episode {
     long goal = cluster.stored(roles.other());
     cluster.heal();
     all.forEach(cluster::start);
-    cluster.runUntil(() -> cluster.stored(roles.behind().get(0)) >= goal, 5000);
+    cluster.runUntil(() -> cluster.stored(roles.behind().getFirst()) >= goal, 5000);
     cluster.runForWrites(random.nextInt(4));
     cluster.crash(all, random.nextLong());
     List<String> majority = new ArrayList<>(roles.behind());

@@ -101,7 +101,7 @@ final class SiteProcess {
         }
       }
       // Spreads the renewals, so that a cut meets leases of every age.
-      Thread.sleep(nodes.get(i).config().timing().renewEvery().toMillis() / nodes.size());
+      Thread.sleep(nodes.get(i).config().timing().renewEvery().dividedBy(nodes.size()));
     }
     Files.delete(directory.resolve(request));
   }

@@ -178,7 +178,7 @@ public abstract class ThreeSites {
   }
 
   private static boolean isSteady(List<Work> history, long since) {
-    Work last = history.get(history.size() - 1);
+    Work last = history.getLast();
     return last.to() - Math.max(last.from(), since) >= STEADY.toNanos();
   }
 
