@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -33,6 +34,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.core.ProtocolVersion;
+import org.postgresql.core.QueryExecutor;
 
 /**
  * Holds elections in a PostgreSQL database, for example the one that the service already uses.
@@ -167,9 +169,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   @Override
   public ElectionBackend open(BackendContext context) {
     // Older drivers cannot abort a connection, because they check a permission that Java no longer
-    // supports. The release that fixed this also added this class.
+    // supports. The release that fixed this also changed the type of this method.
     new Library("pgJDBC", "org.postgresql:postgresql", "42.7.6 or later", Driver.class)
-        .require(() -> ProtocolVersion.class);
+        .require(
+            () -> (Function<QueryExecutor, ProtocolVersion>) QueryExecutor::getProtocolVersion);
     Settings settings = context.settings();
     return new PostgresBackend(
         context,
