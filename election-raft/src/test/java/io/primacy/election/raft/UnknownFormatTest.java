@@ -65,7 +65,7 @@ final class UnknownFormatTest {
     Path file = Files.write(directory.resolve(LogFile.ENTRIES), entries.array());
 
     BackendException refused =
-        assertThrows(BackendException.class, () -> DurableLog.open(directory, Formats.NEWEST));
+        assertThrows(BackendException.class, () -> LogFile.recover(directory, Formats.NEWEST));
 
     assertThat(refused).hasMessageContaining("has format 1, which no release of Primacy writes");
     assertArrayEquals(entries.array(), Files.readAllBytes(file));

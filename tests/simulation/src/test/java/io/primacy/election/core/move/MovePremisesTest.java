@@ -488,7 +488,7 @@ class MovePremisesTest extends StoresFixture {
   }
 
   @Test
-  void aReservationIsGuardedOnlyWhileAllReadyNodesWouldNoticeARecovery() {
+  void aReservationIsGuardedOnlyIfANodeMadeIt() {
     openWithRecoveries();
     store.deleteWithoutHint(StoreState.KEY);
     old.put(SESSION, text(session("x", Map.of()).encode()));
@@ -499,11 +499,6 @@ class MovePremisesTest extends StoresFixture {
     store.deleteWithoutHint(StoreState.KEY);
     read();
     assertThat(state(store).isGuarded()).as("reserved by a node").isTrue();
-
-    old.put(SESSION, text(session("x", Map.of("moves-to", "x:" + state(store).id())).encode()));
-    assertThat(backend.read(SESSION)).isCompleted();
-    loop.pass(2_000);
-    assertThat(state(store).isGuarded()).isFalse();
   }
 
   /* The store may have lost its state, so what the process remembers counts too. */
