@@ -21,6 +21,12 @@ public interface RecoveryControl {
   CompletionStage<Boolean> closePatiently(Duration timeout, Runnable onDelayed);
 
   /**
+   * Returns whether the node has closed, and knows that the store has no open session of it. A node
+   * also closes if the store does not confirm that.
+   */
+  boolean hasClosedSession();
+
+  /**
    * Stops a process that has no session from describing the state of a recovery in its error
    * messages, because that requires loading all records.
    */

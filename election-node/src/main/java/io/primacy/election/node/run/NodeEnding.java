@@ -52,7 +52,12 @@ final class NodeEnding {
         });
   }
 
-  /** Closes the node, or cuts a stay short. Returns whether the process has stayed. */
+  /**
+   * Closes the node, or cuts a stay short.
+   *
+   * @return whether a supervisor has nothing left to do for the session, because the session is
+   *     closed or the process has stayed
+   */
   boolean stop() {
     mustStop = true;
     if (tryBeginClosing()) {
@@ -64,7 +69,7 @@ final class NodeEnding {
         closeResult.complete(false);
       }
     }
-    return closeResult.join();
+    return closeResult.join() || node().hasClosedSession();
   }
 
   /**
@@ -86,11 +91,14 @@ final class NodeEnding {
   private void closePatiently() {
     events.accept(NodeEvents.closing());
     service.leave(); // Also frees the HTTP port for the next run.
-    RecoveryControl node = Internals.recovery(service.status().elections());
-    if (!node.closePatiently(MAX_STAY, this::onCloseDelayed).toCompletableFuture().join()) {
+    if (!node().closePatiently(MAX_STAY, this::onCloseDelayed).toCompletableFuture().join()) {
       events.accept(NodeEvents.sessionLeftOpen());
     }
     events.accept(NodeEvents.closed());
+  }
+
+  private RecoveryControl node() {
+    return Internals.recovery(service.status().elections());
   }
 
   private void onCloseDelayed() {

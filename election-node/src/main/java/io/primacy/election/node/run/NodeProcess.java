@@ -152,9 +152,9 @@ public final class NodeProcess {
       NodeEnding ending, EventSink events, Work work, Optional<SupervisorConnection> supervisor) {
     int code = ExitCode.OK;
     try {
-      boolean hasStayed = ending.stop();
+      boolean isSessionSettled = ending.stop();
       code = work.closed();
-      supervisor.ifPresent(connection -> connection.sendAskedToEnd(hasStayed));
+      supervisor.ifPresent(connection -> connection.sendAskedToEnd(isSessionSettled));
     } finally {
       events.flush();
       Runtime.getRuntime().halt(code);

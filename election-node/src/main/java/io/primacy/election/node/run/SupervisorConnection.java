@@ -47,10 +47,11 @@ public final class SupervisorConnection {
   public static final String ASKED_TO_END = "asked-to-end";
 
   /**
-   * The message that this process has already kept trying to close its session, so the supervisor
-   * need not try; see {@link NodeEnding}.
+   * The message that this process has closed its session, or has already kept trying to, so the
+   * supervisor need not try; see {@link NodeEnding}. If this process was the store's only voter, the
+   * supervisor would wait for an answer in vain.
    */
-  public static final String STAYED = "stayed";
+  public static final String SESSION_SETTLED = "stayed";
 
   /**
    * The prefix of the message with the end of the lease: nanoseconds on the monotonic clock, which
@@ -157,12 +158,13 @@ public final class SupervisorConnection {
    * Tells the supervisor not to restart this process, whatever its exit code. Call this just before
    * exiting.
    */
-  void sendAskedToEnd(boolean hasStayed) {
+  void sendAskedToEnd(boolean isSessionSettled) {
+    String message = isSessionSettled ? SESSION_SETTLED + "\n" + ASKED_TO_END : ASKED_TO_END;
     try {
       // A frozen supervisor does not read, and must not keep this process from exiting.
       NodeThreads.start(
               "lifeline-last",
-              () -> sendLast(hasStayed ? STAYED + "\n" + ASKED_TO_END : ASKED_TO_END))
+              () -> sendLast(message))
           .join(LAST_MESSAGE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

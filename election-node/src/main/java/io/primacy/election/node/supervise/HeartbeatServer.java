@@ -89,7 +89,7 @@ final class HeartbeatServer implements AutoCloseable {
   /**
    * Returns the run id that the process sent. Call this only when the process is dead: it waits
    * until all messages are read. Returns empty if there is no session for the supervisor to close:
-   * the process opened no elections, or has already kept trying to close the session itself.
+   * the process opened no elections, has closed the session itself, or has kept trying to.
    */
   Optional<String> awaitRunId() throws InterruptedException {
     // Unblock the listener in case the process never connected. A real connection is accepted
@@ -160,7 +160,7 @@ final class HeartbeatServer implements AutoCloseable {
       monitor.onClosed(System.nanoTime());
     } else if (line.equals(SupervisorConnection.ASKED_TO_END)) {
       askedToEnd = true;
-    } else if (line.equals(SupervisorConnection.STAYED)) {
+    } else if (line.equals(SupervisorConnection.SESSION_SETTLED)) {
       runId = Optional.empty();
     } else if (line.startsWith(SupervisorConnection.RUN)) {
       Optional<String> received = Optional.of(line.substring(SupervisorConnection.RUN.length()));

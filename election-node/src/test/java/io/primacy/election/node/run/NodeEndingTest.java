@@ -15,11 +15,13 @@ import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +71,28 @@ class NodeEndingTest {
     });
 
     await("the node closes").until(() -> events.contains(NodeEvents.closed()));
+  }
+
+  @Test
+  void aClosedSessionNeedsNoSupervisor() {
+    work.mayStop.countDown();
+    service.start();
+    await("the work starts").until(work.started::isDone);
+
+    assertThat(ending.stop()).isTrue();
+  }
+
+  @Test
+  @Tag("slow")
+  void aSessionThatTheStoreHasNotClosedIsLeftToTheSupervisor() throws Exception {
+    Elections cutOff = store.elections("n2", Timing.ofLease(Duration.ofSeconds(2)));
+    ElectionService other =
+        ElectionService.builder(cutOff).candidate("billing", Candidacy.plain()).build();
+    other.start();
+    cutOff.election("billing").awaitLeadership(Duration.ofMinutes(2));
+    store.disconnect("n2");
+
+    assertThat(new NodeEnding(other, events::add).stop()).isFalse();
   }
 
   /** Returns when the stop waits or has ended. */
