@@ -41,7 +41,7 @@ class LauncherTest {
         #!/bin/sh
         case " $* " in
           *' -version '*) echo 'openjdk version "25.0.1"' >&2 ;;
-          *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" $JAVA_TOOL_OPTIONS >"${0%/java/bin/java}/dump" ;;
+          *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" $JAVA_TOOL_OPTIONS >"${0%/java/bin/java}/dump$4" ;;
           *' io.primacy.election.node.Main '*) printf '%s\\n' "$@" >"${0%/java/bin/java}/options" ;;
         esac
         """);
@@ -141,13 +141,52 @@ class LauncherTest {
   @Test
   @Tag("slow")
   void theSharedClassDataArchiveIsWrittenWithoutTheUsersCollector() throws Exception {
-    Path dump = directory.resolve("dump");
+    Path dump = directory.resolve("dump-XX:-AOTClassLinking");
     assertThat(Files.readAllLines(dump)).contains("-XX:+UseG1GC");
+    Files.delete(dump);
     Files.delete(directory.resolve("cache/classes.txt"));
 
     run("env", "JAVA_TOOL_OPTIONS=-XX:+UseZGC", "bash", launcher.toString(), "--create-archive");
 
     assertThat(Files.readAllLines(dump)).contains("-XX:+UseG1GC").doesNotContain("-XX:+UseZGC");
+  }
+
+  @Test
+  @Tag("slow")
+  void onlyTheUnlinkedArchiveIsWrittenWithTheUsersOptions() throws Exception {
+    Files.delete(directory.resolve("cache/classes.txt"));
+    Files.delete(directory.resolve("cache/linked.txt"));
+
+    run("env", "JAVA_TOOL_OPTIONS=-Xmx40g", "bash", launcher.toString(), "--create-archive");
+
+    assertThat(directory.resolve("dump-XX:-AOTClassLinking")).content().contains("-Xmx40g");
+    assertThat(directory.resolve("dump-XX:+AOTClassLinking")).content().doesNotContain("-Xmx40g");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          PRIMACY_OPTS=                                         | status | linked
+          PRIMACY_OPTS='-Dprimacy.log=INFO -Xmx256m'            | exec   | linked
+          JAVA_TOOL_OPTIONS=-Xmx2g                              | run    | linked
+          PRIMACY_SUPERVISOR_OPTS=-javaagent:a.jar              | status | linked
+          PRIMACY_SUPERVISOR_OPTS=-javaagent:a.jar              | exec   | classes
+          PRIMACY_OPTS=-javaagent:a.jar                         | exec   | classes
+          PRIMACY_OPTS=@options                                 | status | classes
+          PRIMACY_OPTS=-Djava.system.class.loader=a.Loader      | status | classes
+          JAVA_TOOL_OPTIONS=-Dcom.sun.management.jmxremote      | status | classes
+          JAVA_TOOL_OPTIONS=-Xmx40g                             | status | classes
+          JDK_JAVA_OPTIONS='--add-modules java.se'              | status | classes
+          _JAVA_OPTIONS=-XX:+UseZGC                             | status | classes
+          """)
+  void theLinkedArchiveIsUsedOnlyWithOptionsThatKeepIt(
+      String variables, String command, String archive) throws Exception {
+    assertThat(optionsWith(variables, launcher.toString(), command))
+        .contains("-XX:SharedArchiveFile=" + directory.resolve("cache/" + archive + ".jsa"));
   }
 
   @Test
