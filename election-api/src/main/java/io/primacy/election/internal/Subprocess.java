@@ -3,7 +3,11 @@ package io.primacy.election.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts child processes, and explains the failure that occurs if Java was updated while this JVM
@@ -14,6 +18,11 @@ public final class Subprocess {
 
   private static final String LAUNCH_MECHANISM = "jdk.lang.Process.launchMechanism";
 
+  private static final AtomicInteger STARTING = new AtomicInteger();
+
+  // Guarded by itself. Java keeps a Process reachable until it has exited.
+  private static final Set<Process> STARTED = Collections.newSetFromMap(new WeakHashMap<>());
+
   private Subprocess() {}
 
   /**
@@ -21,11 +30,31 @@ public final class Subprocess {
    * the remedy.
    */
   public static Process start(ProcessBuilder program) throws IOException {
+    STARTING.incrementAndGet();
     try {
-      return program.start();
+      Process process = program.start();
+      synchronized (STARTED) {
+        STARTED.removeIf(earlier -> !earlier.isAlive());
+        STARTED.add(process);
+      }
+      return process;
     } catch (IOException e) {
       // The remedy comes first, because the status shows only the beginning of a failure.
       throw remedy(e).map(remedy -> new IOException(remedy + " " + e.getMessage(), e)).orElse(e);
+    } finally {
+      STARTING.decrementAndGet();
+    }
+  }
+
+  /** Returns whether a process may exist that {@link #isRunning} does not know yet. */
+  public static boolean isStarting() {
+    return STARTING.get() > 0;
+  }
+
+  /** Returns whether this class has started a process, and Java still waits for its exit code. */
+  public static boolean isRunning(long pid) {
+    synchronized (STARTED) {
+      return STARTED.stream().anyMatch(process -> process.pid() == pid && process.isAlive());
     }
   }
 

@@ -149,7 +149,7 @@ final class RunCommands {
       mixinStandardHelpOptions = true)
   static final class Exec implements Callable<Integer> {
 
-    /** The system property that tells the node which process group holds the program. */
+    /** The system property that tells the node which control group holds the program, if any. */
     private static final String GROUP_PROPERTY = "primacy.group";
 
     /** The system property that tells the node when its supervisor started. */
@@ -232,14 +232,15 @@ final class RunCommands {
 
     private int supervise(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
+      List<String> arguments = new ArrayList<>();
       ProcessGroup group;
       try {
         group = ProcessGroup.create(node.elections().node());
+        arguments.add("-D" + GROUP_PROPERTY + "=" + group.id());
       } catch (IOException e) {
         group = ProcessGroup.withoutCgroup();
         events.accept(ProgramEvents.withoutCgroup(String.valueOf(e.getMessage())));
       }
-      List<String> arguments = new ArrayList<>(List.of("-D" + GROUP_PROPERTY + "=" + group.id()));
       once.ifPresent(options -> arguments.add("-D" + STARTED_PROPERTY + "=" + options.startedAt()));
       arguments.add(MAIN_CLASS);
       arguments.addAll(requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
@@ -253,7 +254,9 @@ final class RunCommands {
       // The release is not logged for a single run, because cron mails any output, nor with --json,
       // because a script then parses standard error.
       Release.setLogsOnOpen(once.isEmpty() && !output.json());
-      ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP_PROPERTY)));
+      String cgroup = System.getProperty(GROUP_PROPERTY);
+      ProcessGroup group =
+          cgroup == null ? ProcessGroup.withoutCgroup(System.getenv()) : ProcessGroup.of(cgroup);
       CompletableFuture<Void> finished = new CompletableFuture<>();
       ProgramRunner runner =
           once.isPresent()

@@ -28,6 +28,7 @@ public final class Commands {
     JavaCommand java =
         JavaCommand.of(mainClass)
             .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+            .options("--enable-native-access=ALL-UNNAMED")
             .options(options);
     String backends = System.getProperty("primacy.backends");
     return backends == null ? java : java.options("-Dprimacy.backends=" + backends);

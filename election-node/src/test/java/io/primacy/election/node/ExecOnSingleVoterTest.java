@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How {@code exec} ends if the store ends with its node, so that the supervisor cannot reach it. */
+/**
+ * How {@code exec} ends if the store ends with its node, so that the supervisor cannot reach it.
+ */
 @Tag("service")
 @Timeout(300)
 @NeedsLinux("/proc")
@@ -55,7 +57,8 @@ class ExecOnSingleVoterTest {
   void theOpenSessionOfACrashedNodeIsReported() throws Exception {
     exec("raft", "kill -KILL $PPID", "--once");
 
-    assertThat(Commands.answerOf(supervisor).err()).contains("lasts until its lease ends");
+    assertThat(Commands.answerOf(supervisor).err())
+        .contains("lasts until its lease ends. The store did not answer in time.");
   }
 
   private void assertEndsWithTheNode(int code) throws Exception {

@@ -102,18 +102,8 @@ final class ControlGroup extends ProcessGroup {
   }
 
   @Override
-  public Map<String, String> environment() {
+  public Map<String, String> nodeEnvironment() {
     return Map.of();
-  }
-
-  @Override
-  public List<String> launcher() {
-    return List.of();
-  }
-
-  @Override
-  public String shellCommand() {
-    return "";
   }
 
   @Override

@@ -6,34 +6,27 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a thread of a process that has not exited. {@code /proc/PID} describes only the main
- * thread. If that has called {@code pthread_exit}, it shows a zombie without an environment or a
- * namespace, while the other threads keep working.
+ * Finds out whether a process has a thread that has not exited. {@code /proc/PID} describes only
+ * the main thread. If that has called {@code pthread_exit}, it shows a zombie, while the other
+ * threads keep working.
  */
 final class LiveThread {
 
   private LiveThread() {}
 
-  /**
-   * Returns the directory of such a thread, relative to {@code proc}, or empty if the whole process
-   * is a zombie. Returns the process's own directory if its state is unknown, as outside Linux.
-   */
-  static Optional<String> of(Path proc, long pid) {
-    String process = Long.toString(pid);
-    if (!isZombie(proc.resolve(process))) {
-      return Optional.of(process);
+  /** Returns false if the whole process is a zombie, and true if unknown, as outside Linux. */
+  static boolean exists(Path proc, long pid) {
+    Path process = proc.resolve(Long.toString(pid));
+    if (!isZombie(process)) {
+      return true;
     }
-    try (Stream<Path> threads = Files.list(proc.resolve(process).resolve("task"))) {
-      return threads
-          .filter(thread -> !isZombie(thread))
-          .map(thread -> proc.relativize(thread).toString())
-          .findFirst();
+    try (Stream<Path> threads = Files.list(process.resolve("task"))) {
+      return threads.anyMatch(thread -> !isZombie(thread));
     } catch (IOException | UncheckedIOException e) {
-      return Optional.of(process); // It has just ended, or too many files are open.
+      return true; // It has just ended, or too many files are open.
     }
   }
 

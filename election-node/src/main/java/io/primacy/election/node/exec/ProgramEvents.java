@@ -154,8 +154,9 @@ public final class ProgramEvents {
   public static NodeEvent stillExists(String node) {
     return NodeEvent.of(
             "program-still-exists",
-            "cannot kill its program, which is stuck in the kernel. No other node can lead"
-                + " while this one renews its session. Restart the machine")
+            "cannot kill its program, which is stuck in the kernel or runs as another user. No other"
+                + " node can lead while this one renews its session. Kill it as root, or restart the"
+                + " machine")
         .with("node", node);
   }
 
@@ -165,8 +166,8 @@ public final class ProgramEvents {
             "no-cgroup",
             "runs its program without a control group ("
                 + reason
-                + "): a process of the program that changes its user can outlive the leadership. See"
-                + " docs/start/exec.md")
+                + "): a process of the program that this node may not see or kill can outlive the"
+                + " leadership. See docs/start/exec.md")
         .with("reason", reason);
   }
 }

@@ -1,79 +1,63 @@
 package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.NodeThreads;
-import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A program's processes without a control group. Scans of all processes find them through their
- * parents and by {@linkplain MarkedProcesses inherited marks}.
+ * A program's processes without a control group. On Linux, this process becomes a {@link
+ * Subreaper}, and scans find them in its {@link ProgramTree}. Elsewhere, a scan finds a process
+ * only while its parent is alive.
  */
 final class ScannedGroup extends ProcessGroup {
 
+  static final String HELPER_VARIABLE = "PRIMACY_HELPER";
+
   private static final long SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final List<String> launcher;
+  private final Optional<Subreaper> subreaper =
+      System.getProperty("os.name").equals("Linux")
+          ? Optional.of(Subreaper.start())
+          : Optional.empty();
 
   // These fields are written only under the lock.
-  private final MarkedProcesses marked;
   private volatile Set<ProcessHandle> known = Set.of(); // Empty only if all have ended.
+  private @Nullable ProgramTree tree; // Of the latest program, if there is a subreaper.
   private boolean searching; // Whether the periodic scan thread is running.
 
-  ScannedGroup(String mark) {
-    super(mark);
-    this.marked = new MarkedProcesses(PROC, mark);
-    this.launcher = ProgramNamespaces.commandPrefix();
-  }
-
-  static ScannedGroup withNewMark() {
-    return new ScannedGroup(MarkedProcesses.newMark(PROC));
+  ScannedGroup(String id) {
+    super(id);
   }
 
   @Override
-  public Map<String, String> environment() {
-    return marked.environment();
-  }
-
-  @Override
-  public List<String> launcher() {
-    return launcher;
-  }
-
-  @Override
-  public String shellCommand() {
-    return marked.shellCommand();
-  }
-
-  @Override
-  public void add(ProcessHandle process) throws IOException {
-    addKnown(process); // Register it first, so that it can be killed.
-    ProgramNamespaces.awaitEntry(process);
-    addNamespace(process);
+  public Map<String, String> nodeEnvironment() {
+    return Map.of(HELPER_VARIABLE, id());
   }
 
   @Override
   public boolean trackAddedProcess(long pid) {
     Optional<ProcessHandle> process = ProcessHandle.of(pid);
-    process.ifPresent(this::addKnown);
-    process.ifPresent(this::addNamespace);
+    process.ifPresent(this::add);
     return process.isPresent();
   }
 
-  private synchronized void addNamespace(ProcessHandle process) {
-    marked.addNamespace(process.pid());
-  }
-
-  private synchronized void addKnown(ProcessHandle process) {
+  @Override
+  public synchronized void add(ProcessHandle process) {
     if (!searching) {
       // A search can take seconds on a busy machine, and must not delay a kill.
       NodeThreads.start("program-search", this::searchRegularly);
       searching = true;
+    }
+    if (known.isEmpty() && subreaper.isPresent()) {
+      tree = new ProgramTree(process, HELPER_VARIABLE + "=" + id());
+    }
+    if (tree != null) {
+      tree.add(process);
     }
     Set<ProcessHandle> all = new LinkedHashSet<>(known);
     all.add(process);
@@ -81,8 +65,8 @@ final class ScannedGroup extends ProcessGroup {
   }
 
   /*
-   * Scans regularly, because processes can be found through their parents only while those are
-   * alive.
+   * Scans regularly, so that a kill can begin with the known processes, and because only a living
+   * parent shows where a process came from.
    */
   private synchronized void searchRegularly() {
     try {
@@ -99,27 +83,27 @@ final class ScannedGroup extends ProcessGroup {
 
   @Override
   public synchronized void scan() {
-    if (!known.isEmpty()) {
-      Set<ProcessHandle> found = search();
-      // Confirm an empty result: a scan misses a process whose parent exited while the list was
-      // being read.
-      known = found.isEmpty() ? search() : found;
-      known.forEach(process -> marked.trustUserOf(process.pid()));
-      if (known.isEmpty()) {
-        marked.clear();
-      }
+    if (known.isEmpty()) {
+      return;
+    }
+    Set<ProcessHandle> found = search();
+    if (found.stream().anyMatch(ProcessGroup::isRunning)) {
+      known = found;
+    } else {
+      // A search misses the child of a process that exits meanwhile. So the program has ended only
+      // if another search finds nothing new, not even a zombie.
+      Set<ProcessHandle> again = search();
+      known = found.containsAll(again) ? Set.of() : again;
     }
   }
 
   private Set<ProcessHandle> search() {
-    Set<ProcessHandle> found = new LinkedHashSet<>();
-    Stream.concat(
-            known.stream(),
-            ProcessHandle.allProcesses()
-                .filter(process -> !found.contains(process) && marked.contains(process.pid())))
-        .filter(ProcessGroup::isRunning)
-        .filter(found::add)
-        .forEach(process -> process.descendants().forEach(found::add));
+    Set<ProcessHandle> found = new LinkedHashSet<>(known);
+    found.removeIf(process -> !isRunning(process));
+    if (tree != null) {
+      return tree.search(found);
+    }
+    List.copyOf(found).forEach(process -> process.descendants().forEach(found::add));
     return found;
   }
 
@@ -156,5 +140,7 @@ final class ScannedGroup extends ProcessGroup {
   }
 
   @Override
-  public void remove() {}
+  public void remove() {
+    subreaper.ifPresent(Subreaper::close);
+  }
 }

@@ -35,20 +35,17 @@ final class StartShell {
    * environment has a name such as {@code spring.profiles.active}, because dash, the {@code
    * /bin/sh} of Debian and Ubuntu, would drop that variable. The {@code primacy} script needs bash
    * too.
-   *
-   * @param preparation shell commands to run first, each ending with a semicolon
    */
-  static List<String> commandPrefix(Map<String, String> environment, String preparation) {
-    String script = preparation + WAIT_AND_EXEC;
+  static List<String> commandPrefix(Map<String, String> environment) {
     Optional<Path> bash =
         environment.keySet().stream().allMatch(SHELL_NAME.asMatchPredicate())
             ? Optional.empty()
             : findBash(environment.getOrDefault("PATH", ""));
     // With --norc and -p, bash runs no start-up file, and takes no options or functions from the
     // environment. It then switches -p off, which an exported SHELLOPTS would pass on.
-    return bash.map(
-            path -> List.of(path.toString(), "--norc", "-pc", "set +p; " + script, "primacy"))
-        .orElse(List.of("/bin/sh", "-c", script, "primacy"));
+    return bash.map(path ->
+            List.of(path.toString(), "--norc", "-pc", "set +p; " + WAIT_AND_EXEC, "primacy"))
+        .orElse(List.of("/bin/sh", "-c", WAIT_AND_EXEC, "primacy"));
   }
 
   private static Optional<Path> findBash(String searchPath) {

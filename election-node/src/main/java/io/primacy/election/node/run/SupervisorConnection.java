@@ -48,8 +48,8 @@ public final class SupervisorConnection {
 
   /**
    * The message that this process has closed its session, or has already kept trying to, so the
-   * supervisor need not try; see {@link NodeEnding}. If this process was the store's only voter, the
-   * supervisor would wait for an answer in vain.
+   * supervisor need not try; see {@link NodeEnding}. If this process was the store's only voter,
+   * the supervisor would wait for an answer in vain.
    */
   public static final String SESSION_SETTLED = "stayed";
 
@@ -162,9 +162,7 @@ public final class SupervisorConnection {
     String message = isSessionSettled ? SESSION_SETTLED + "\n" + ASKED_TO_END : ASKED_TO_END;
     try {
       // A frozen supervisor does not read, and must not keep this process from exiting.
-      NodeThreads.start(
-              "lifeline-last",
-              () -> sendLast(message))
+      NodeThreads.start("lifeline-last", () -> sendLast(message))
           .join(LAST_MESSAGE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -20,20 +21,25 @@ import java.util.stream.Stream;
 final class NodeProgram implements ChildProcess.Program {
 
   private final List<String> arguments;
+  private final Map<String, String> environment;
 
   /**
    * Creates the launcher without starting a process.
    *
    * @param arguments the main class and its command line
+   * @param environment variables in addition to those of this process
    */
-  NodeProgram(List<String> arguments) {
+  NodeProgram(List<String> arguments, Map<String, String> environment) {
     this.arguments = List.copyOf(arguments);
+    this.environment = Map.copyOf(environment);
   }
 
   @Override
   public Process start(Path socket) {
+    ProcessBuilder builder = new ProcessBuilder(command(socket)).inheritIO();
+    builder.environment().putAll(environment);
     try {
-      return Subprocess.start(new ProcessBuilder(command(socket)).inheritIO());
+      return Subprocess.start(builder);
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");

@@ -33,6 +33,7 @@ final class SessionCloser implements AutoCloseable {
   private boolean readable = true; // Assumed until the first failure.
   private CompletableFuture<Boolean> lastProbe = CompletableFuture.completedFuture(true);
   private CompletableFuture<Void> lastClose = CompletableFuture.completedFuture(null);
+  private volatile boolean closed;
   private long nextProbe = System.nanoTime();
 
   /**
@@ -132,6 +133,7 @@ final class SessionCloser implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     elections.close();
   }
 
@@ -140,6 +142,11 @@ final class SessionCloser implements AutoCloseable {
         failure == null
             ? SupervisorEvents.sessionClosed(
                 pid, outcome, (System.nanoTime() - deathNanos) / 1_000_000)
-            : SupervisorEvents.sessionNotClosed(pid, String.valueOf(failure.getMessage())));
+            : SupervisorEvents.sessionNotClosed(pid, describe(failure)));
+  }
+
+  /* Closing the connection fails a pending call, with a message that would hide the real cause. */
+  private String describe(Throwable failure) {
+    return closed ? "The store did not answer in time." : String.valueOf(failure.getMessage());
   }
 }

@@ -14,6 +14,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,10 @@ public final class Supervisor {
               "primacy.election.node is missing. A supervisor finds the session of its node by this name,"
                   + " so 'run --supervised' cannot take a free name."));
     }
-    Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), programGroup);
+    NodeProgram program =
+        new NodeProgram(
+            arguments, programGroup.map(ProcessGroup::nodeEnvironment).orElse(Map.of()));
+    Supervisor supervisor = new Supervisor(node, events, program, programGroup);
     supervisor.shouldRestart = shouldRestart;
     NodeThreads.onShutdown(supervisor::stop);
     HangupSignal.onSignal(supervisor::reload);
@@ -244,12 +248,11 @@ public final class Supervisor {
     currentChild = null;
     guard.ifPresent(ProgramGuard::kill);
     int code = child.exitCode();
-    if (!NO_RESTART_CODES.contains(code)) {
-      killOrphans(child); // This must happen before another node can lead.
-    }
     Optional<String> runId = child.awaitRunId(); // Also reads the last messages for the guard.
     if (child.wasAskedToEnd()) {
-      stopping.countDown();
+      stopping.countDown(); // The code may be the program's, so it does not indicate a crash.
+    } else if (!NO_RESTART_CODES.contains(code)) {
+      killOrphans(child); // This must happen before another node can lead.
     }
     guard.ifPresent(ProgramGuard::killAndAwait);
     String name = child.node().orElse(node.elections().node());

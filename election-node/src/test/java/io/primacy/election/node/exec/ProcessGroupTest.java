@@ -2,9 +2,10 @@ package io.primacy.election.node.exec;
 
 import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.testing.Fields;
+import io.primacy.election.node.console.CommandException;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.OwnThread;
 import io.primacy.testing.Platform;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -23,9 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProcessGroupTest {
 
-  /* Both scripts print the id of a process that they start, and wait for the end of their input. */
+  /* Prints the id of a process that it starts, and waits for the end of its input. */
   private static final String CHILD = "sleep 600 & echo $!; read word";
-  private static final String ORPHAN = "echo $(sleep 600 >/dev/null & echo $!); read word";
 
   private final List<ProcessHandle> started = new ArrayList<>();
 
@@ -126,73 +125,8 @@ class ProcessGroupTest {
   }
 
   @Test
-  @Tag("slow")
-  @NeedsLinux("/proc")
-  void anOrphanThatNoScanHasSeenCountsAndIsKilled() throws Exception {
-    ProcessGroup node = ProcessGroup.withoutCgroup();
-    ProcessGroup supervisor = ProcessGroup.of(node.id());
-    Process main = shell(node.shellCommand() + ORPHAN);
-    ProcessHandle orphan = printedBy(main);
-    node.add(main.toHandle());
-    supervisor.trackAddedProcess(main.pid());
-    main.destroyForcibly().waitFor();
-
-    assertFalse(node.isEmpty());
-    supervisor.kill();
-
-    awaitEnd(orphan);
-  }
-
-  @Test
-  @Tag("slow")
-  @NeedsLinux("/proc")
-  void childrenWithoutMarksAreFoundThroughTheirParentsInEachRun() throws Exception {
-    ProcessGroup group = ProcessGroup.withoutCgroup();
-    for (int run = 0; run < 2; run++) {
-      await("the last search ends").until(() -> !Fields.get(group, "searching", Boolean.class));
-      Process main = shell(CHILD);
-      Process stopCommand = shell("read word");
-      ProcessHandle child = printedBy(main);
-      group.add(main.toHandle());
-      group.add(stopCommand.toHandle());
-      await("a search").until(() -> Fields.get(group, "known", Set.class).contains(child));
-
-      group.killAndAwait(() -> {});
-
-      assertFalse(ProcessGroup.isRunning(child));
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  @NeedsLinux("setpriv")
-  void anOrphanOfAUserOfTheProgramIsKilled() throws Exception {
-    Platform.require(Platform.isRoot(), "root");
-    ProcessGroup group = ProcessGroup.withoutCgroup();
-    String script = "exec setpriv --reuid=4712 --clear-groups sh -c '" + ORPHAN + "'";
-    Process main = shell(group.shellCommand() + script);
-    ProcessHandle orphan = printedBy(main);
-    group.add(main.toHandle());
-    group.scan();
-
-    group.killAndAwait(() -> {});
-
-    assertFalse(ProcessGroup.isRunning(orphan));
-  }
-
-  @Test
-  @Tag("slow")
-  @NeedsLinux("unshare")
-  void theSupervisorFindsAnOrphanWithoutMarksByItsNamespace() throws Exception {
-    ProcessGroup group = ProcessGroup.withoutCgroup();
-    Platform.require(!group.launcher().isEmpty(), "root and the right to create namespaces");
-    Process main = shell("exec unshare -u sh -c '" + ORPHAN + "'");
-    ProcessHandle orphan = printedBy(main);
-    group.trackAddedProcess(main.pid());
-
-    group.killAndAwait(() -> {});
-
-    assertFalse(ProcessGroup.isRunning(orphan));
+  void aNodeRefusesAGroupThatIsNoDirectory() {
+    assertThrows(CommandException.class, () -> ProcessGroup.of("4711"));
   }
 
   @Test
@@ -200,17 +134,13 @@ class ProcessGroupTest {
       throws IOException {
     Path worker = Files.createDirectories(proc.resolve("7/task/8"));
     Files.createDirectories(proc.resolve("7/task/7"));
-    Files.writeString(Files.createDirectory(proc.resolve("self")).resolve("status"), "Uid:\t1000");
     Files.writeString(proc.resolve("7/stat"), "7 (a) S (b) Z 1 7");
     Files.writeString(proc.resolve("7/task/7/stat"), "7 (a) S (b) Z 1 7");
     Files.writeString(worker.resolve("stat"), "8 (a) Z (b) S 1 7");
-    Files.writeString(worker.resolve("status"), "Uid:\t1000");
-    Files.writeString(worker.resolve("environ"), "PRIMACY_GROUP=4711\0");
-    assertTrue(LiveThread.of(proc, 7).isPresent());
-    assertTrue(new MarkedProcesses(proc, "4711").contains(7));
+    assertTrue(LiveThread.exists(proc, 7));
 
     Files.writeString(worker.resolve("stat"), "8 (a) Z 1 7");
-    assertFalse(LiveThread.of(proc, 7).isPresent());
+    assertFalse(LiveThread.exists(proc, 7));
   }
 
   private Process shell(String script) throws IOException {

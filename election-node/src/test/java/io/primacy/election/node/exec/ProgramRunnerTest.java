@@ -1,7 +1,6 @@
 package io.primacy.election.node.exec;
 
 import static io.primacy.testing.Await.await;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -92,6 +91,7 @@ class ProgramRunnerTest {
   @AfterEach
   void stop() throws IOException {
     group.killAndAwait(() -> {});
+    group.remove();
     supervisor.close();
   }
 
@@ -365,34 +365,11 @@ class ProgramRunnerTest {
   @Test
   @Tag("slow")
   void aDetachedProcessOfAnotherUserIsKilledIfThisNodeIsRoot() throws Exception {
-    assumeNamespaces();
+    Platform.require(Platform.isRoot(), "root");
     assertKilled(
         "(ulimit -m 4096; setsid setpriv --reuid=4711 --clear-groups env -i sleep 600 &"
             + " echo $! >started); "
             + PAUSE);
-  }
-
-  /* A service can start such a command with sudo. */
-  @Test
-  @Tag("slow")
-  void aNodeOfRootIgnoresADetachedCommandWithCopiedMarks() throws Exception {
-    assumeNamespaces();
-    ProgramRunner runner = runner(WORK);
-    runner.granted(leadership);
-    awaitStart();
-    ProcessBuilder stranger =
-        new ProcessBuilder(
-            "sh", "-c", group.shellCommand() + "setsid sleep 600 >/dev/null & echo $!");
-    stranger.environment().putAll(group.environment());
-    String pid = new String(stranger.start().getInputStream().readAllBytes(), US_ASCII).strip();
-    ProcessHandle command = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-    try {
-      runner.revoked(leadership, EndReason.HANDED_OVER);
-
-      assertTrue(command.isAlive());
-    } finally {
-      command.destroyForcibly();
-    }
   }
 
   /** Checks that the process whose id the script writes does not outlive the leadership. */
@@ -404,11 +381,6 @@ class ProgramRunnerTest {
     runner.revoked(leadership, EndReason.HANDED_OVER);
 
     awaitEnd(left);
-  }
-
-  private static void assumeNamespaces() throws Exception {
-    int code = new ProcessBuilder("unshare", "-u", "true").inheritIO().start().waitFor();
-    Platform.require(code == 0, "root and the right to create namespaces");
   }
 
   @Test

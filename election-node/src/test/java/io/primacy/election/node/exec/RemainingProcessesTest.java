@@ -38,6 +38,7 @@ class RemainingProcessesTest {
   @AfterEach
   void killAll() {
     group.killAndAwait(() -> {});
+    group.remove();
   }
 
   @Test
@@ -101,7 +102,6 @@ class RemainingProcessesTest {
   /** Starts a script, which then waits for the end of its input, and waits for its sleeps. */
   private RemainingProcesses start(String script, int sleeps) throws IOException {
     ProcessBuilder builder = new ProcessBuilder("bash", "-c", script + " read");
-    builder.environment().putAll(group.environment());
     main =
         builder
             .directory(directory.toFile())

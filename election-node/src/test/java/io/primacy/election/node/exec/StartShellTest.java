@@ -49,7 +49,7 @@ class StartShellTest {
   private static Process start(String variable, String program) throws IOException {
     Map<String, String> environment =
         Map.of(variable, "a 'b' $c", "PATH", System.getenv("PATH"), "BASH_ENV", "$(echo ran >&2)");
-    List<String> words = new ArrayList<>(StartShell.commandPrefix(environment, ""));
+    List<String> words = new ArrayList<>(StartShell.commandPrefix(environment));
     words.add(program);
     ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.environment().clear();

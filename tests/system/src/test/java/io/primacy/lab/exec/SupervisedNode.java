@@ -91,7 +91,11 @@ final class SupervisedNode implements AutoCloseable {
     command.addAll(List.of("env", "--default-signal=HUP,INT"));
     command.addAll(
         Cluster.javaCommand(
-            "-Xshare:auto", "-XX:TieredStopAtLevel=1", "-Xmx64m", "io.primacy.election.node.Main"));
+            "-Xshare:auto",
+            "-XX:TieredStopAtLevel=1",
+            "-Xmx64m",
+            "--enable-native-access=ALL-UNNAMED",
+            "io.primacy.election.node.Main"));
     command.addAll(List.of(subcommand));
     command.addAll(List.of("--json", "--config", file.toString()));
     return new ProcessBuilder(command);
