@@ -176,6 +176,7 @@ class LauncherTest {
           PRIMACY_SUPERVISOR_OPTS=-javaagent:a.jar              | status | linked
           PRIMACY_SUPERVISOR_OPTS=-javaagent:a.jar              | exec   | classes
           PRIMACY_OPTS=-javaagent:a.jar                         | exec   | classes
+          PRIMACY_OPTS=                                         | --help | classes
           PRIMACY_OPTS=@options                                 | status | classes
           PRIMACY_OPTS=-Djava.system.class.loader=a.Loader      | status | classes
           JAVA_TOOL_OPTIONS=-Dcom.sun.management.jmxremote      | status | classes
