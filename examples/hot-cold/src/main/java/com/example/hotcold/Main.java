@@ -32,6 +32,8 @@ public final class Main {
     Config config = read(args[1]).withFallback(read(args[0])).resolve();
     // In seconds. By default, a client that goes silent keeps a thread of the HTTP server forever.
     System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+    // By default, Guice defines its classes with sun.misc.Unsafe, about which Java warns.
+    System.getProperties().putIfAbsent("guice_custom_class_loading", "CHILD");
 
     // A witness is in no election. It only helps an embedded store to reach a majority.
     Module work = config.hasPath("primacy.elections") ? ledger(config) : Modules.EMPTY_MODULE;

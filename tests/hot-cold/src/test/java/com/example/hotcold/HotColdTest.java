@@ -68,6 +68,7 @@ final class HotColdTest {
       for (Terminal terminal : example.terminals()) {
         // The ledger would have refused an entry if two masters had overlapped.
         assertThat(terminal.output()).doesNotContain("The ledger refused", "Cannot book");
+        assertThat(terminal.output()).as("Java's warnings").doesNotContainPattern("(?m)^WARNING: ");
       }
     }
   }

@@ -127,6 +127,9 @@ public final class InstalledBackends {
   /** Returns the Java options with which another process finds and can use the same backends. */
   public static List<String> jvmOptions() {
     List<String> options = new ArrayList<>();
+    // Java would warn about Netty's native code, and about the serializer of Atomix.
+    options.add("--enable-native-access=ALL-UNNAMED");
+    options.add("--sun-misc-unsafe-memory-access=allow");
     // Atomix reads private fields of classes in these packages, see docs/stores/atomix.md.
     for (String packageName : List.of("java.util", "java.util.concurrent.atomic")) {
       options.addAll(List.of("--add-opens", "java.base/" + packageName + "=ALL-UNNAMED"));
