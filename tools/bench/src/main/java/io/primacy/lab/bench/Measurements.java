@@ -29,6 +29,7 @@ final class Measurements {
         new LockThroughput(),
         new LockCost(),
         new ApplicationStart(),
+        new CachedStart(),
         new Jobs(),
         new CostOfCalls(),
         new FencedTransactions());
