@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.primacy.election.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Picks the processes of one program from the descendants of this process. The node and its
@@ -29,7 +32,7 @@ import java.util.Set;
  *       have started it, for example.
  * </ul>
  *
- * <p>Not thread-safe.
+ * <p>Not thread-safe, except for {@link #orphans}.
  */
 final class ProgramTree {
 
@@ -38,7 +41,7 @@ final class ProgramTree {
   private final long startTicks;
   private final String helperVariable;
   private final Set<ProcessHandle> added = new HashSet<>();
-  private Set<ProcessHandle> bystanders = Set.of();
+  private volatile Set<ProcessHandle> bystanders = Set.of();
 
   /**
    * Creates the tree of a program that has not started other processes yet.
@@ -80,6 +83,32 @@ final class ProgramTree {
     }
     bystanders = remembered;
     return found;
+  }
+
+  /**
+   * Returns the program's orphans, without their descendants. Unlike a search, this does not read
+   * all processes of the machine, but it can miss some.
+   */
+  List<ProcessHandle> orphans() {
+    return Stream.of(node, self).distinct().flatMap(this::orphansAdoptedBy).toList();
+  }
+
+  private Stream<ProcessHandle> orphansAdoptedBy(ProcessHandle parent) {
+    // Linux gives orphans to the main thread.
+    Path file = ProcessGroup.PROC.resolve(parent.pid() + "/task/" + parent.pid() + "/children");
+    String pids;
+    try {
+      pids = Files.readString(file, ISO_8859_1).strip();
+    } catch (IOException e) {
+      return Stream.empty(); // The node has ended, or this kernel was built without the file.
+    }
+    if (pids.isEmpty() || isBystandersParent(parent, Set.of())) {
+      return Stream.empty();
+    }
+    return Stream.of(pids.split(" ", -1))
+        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+        .filter(child -> child.parent().equals(Optional.of(parent))) // An id can be reused.
+        .filter(child -> !bystanders.contains(child) && !isBystander(child));
   }
 
   private boolean isBystandersParent(ProcessHandle parent, Set<ProcessHandle> others) {

@@ -27,7 +27,7 @@ final class ScannedGroup extends ProcessGroup {
 
   // These fields are written only under the lock.
   private volatile Set<ProcessHandle> known = Set.of(); // Empty only if all have ended.
-  private @Nullable ProgramTree tree; // Of the latest program, if there is a subreaper.
+  private volatile @Nullable ProgramTree tree; // Of the latest program, on Linux.
   private boolean searching; // Whether the periodic scan thread is running.
 
   ScannedGroup(String id) {
@@ -120,8 +120,12 @@ final class ScannedGroup extends ProcessGroup {
 
   @Override
   public void kill() {
-    // Kill the known ones first, because a scan can outlast the lease.
+    // First kill what can be found at once, because a scan can outlast the lease.
     known.forEach(ProcessHandle::destroyForcibly);
+    ProgramTree current = tree;
+    if (current != null && !known.isEmpty()) {
+      current.orphans().forEach(ProcessHandle::destroyForcibly);
+    }
     scan();
     known.forEach(ProcessHandle::destroyForcibly);
   }

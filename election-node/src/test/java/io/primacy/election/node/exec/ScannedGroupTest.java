@@ -7,9 +7,11 @@ import io.primacy.election.internal.Subprocess;
 import io.primacy.testing.Fields;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.OwnThread;
+import io.primacy.testing.Platform;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +65,17 @@ class ScannedGroupTest {
   }
 
   @Test
+  void aSearchDoesNotDelayTheKillOfANewOrphan() throws Exception {
+    Platform.require(Files.exists(Path.of("/proc/thread-self/children")), "lists of children");
+    ProcessHandle orphan = printedBy(program(ORPHAN));
+
+    synchronized (group) { // As during a search on a busy machine.
+      OwnThread.start(group::kill);
+      await("the orphan ends").until(() -> !ProcessGroup.isRunning(orphan));
+    }
+  }
+
+  @Test
   void aNestedNodeDoesNotHideItsHelpers() throws Exception {
     Process main = program("export PRIMACY_HELPER=" + group.id() + "0; " + ORPHAN);
     ProcessHandle orphan = printedBy(main);
@@ -75,7 +88,7 @@ class ScannedGroupTest {
     Process main = program("read word");
     printedBy(shell(CHILD, Map.of()));
 
-    assertThat(group.members()).containsExactly(main.toHandle());
+    assertIsAlone(main);
   }
 
   @Test
@@ -84,7 +97,7 @@ class ScannedGroupTest {
     ProcessHandle orphan = printedBy(shell(ORPHAN, group.nodeEnvironment()));
     await("it has started").until(() -> orphan.info().commandLine().orElse("").endsWith(" 600"));
 
-    assertThat(group.members()).containsExactly(main.toHandle());
+    assertIsAlone(main);
   }
 
   @Test
@@ -96,7 +109,7 @@ class ScannedGroupTest {
     check.destroyForcibly().waitFor();
     group.scan();
 
-    assertThat(group.members()).containsExactly(main.toHandle());
+    assertIsAlone(main);
   }
 
   @Test
@@ -105,7 +118,7 @@ class ScannedGroupTest {
     Thread.sleep(20); // Linux counts start times in ticks of 10 ms.
     Process main = program("read word");
 
-    assertThat(group.members()).containsExactly(main.toHandle());
+    assertIsAlone(main);
   }
 
   @Test
@@ -149,6 +162,12 @@ class ScannedGroupTest {
       new FileOutputStream(pipe).close();
     }
     await("it is reaped").until(() -> !orphan.isAlive());
+  }
+
+  private void assertIsAlone(Process main) throws Exception {
+    assertThat(group.members()).containsExactly(main.toHandle());
+    assertThat(Fields.get(group, "tree", ProgramTree.class).orphans())
+        .noneMatch(ProcessGroup::isRunning);
   }
 
   private Process program(String script) throws IOException {
