@@ -7,9 +7,10 @@ module io.primacy.election {
   exports io.primacy.election.spi;
   exports io.primacy.election.spi.embedded;
   exports io.primacy.election.spi.jdbc;
-  // This package is not API. The export is unqualified because the stores need the package, and a
+  // These packages are not API. The exports are unqualified because the stores need them, and a
   // qualified export cannot name a store that is on the class path.
   exports io.primacy.election.internal;
+  exports io.primacy.election.spi.jdbc.internal;
 
   uses io.primacy.election.spi.ElectionProvider;
 }

@@ -14,7 +14,7 @@ import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.Nearest;
+import io.primacy.election.internal.Nearest;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.time.Duration;

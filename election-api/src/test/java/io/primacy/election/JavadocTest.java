@@ -31,8 +31,6 @@ class JavadocTest {
           "Locks",
           "Operations",
           "Shards");
-  private static final List<String> INTERNAL_HELPERS =
-      List.of("DaemonThreads", "JvmProxy", "Secrets", "Excerpt", "Nearest", "ShortFile");
 
   /* What the examples assume that the application has. */
   private static final String APPLICATION =
@@ -82,15 +80,12 @@ class JavadocTest {
   }
 
   @Test
-  void theOverviewOfTheSpiPlacesEveryPublicTypeThatIsNotHidden() throws IOException {
+  void theOverviewOfTheSpiPlacesEveryPublicType() throws IOException {
     String overview = Files.readString(SOURCES.resolve("spi/package-info.java"));
     try (Stream<Path> files = Files.list(SOURCES.resolve("spi"))) {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString().replace(".java", "");
-        if (INTERNAL_HELPERS.contains(name)) {
-          assertThat(file).content().contains("\n * @hidden Internal");
-          assertThat(overview).as("a link to a hidden type is dead").doesNotContain(name + "}");
-        } else if (Files.isDirectory(file) || Files.readString(file).contains("\npublic ")) {
+        if (Files.isDirectory(file) || Files.readString(file).contains("\npublic ")) {
           assertThat(overview).containsPattern("\\b" + name + "}");
         }
       }

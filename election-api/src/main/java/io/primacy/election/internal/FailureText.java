@@ -2,7 +2,6 @@ package io.primacy.election.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.primacy.election.spi.Secrets;
 import java.util.regex.Pattern;
 
 /**

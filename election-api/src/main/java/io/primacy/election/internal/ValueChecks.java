@@ -1,6 +1,5 @@
 package io.primacy.election.internal;
 
-import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.Secrets;
 import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.internal.ValueChecks;
 import java.util.ArrayList;

@@ -18,7 +18,7 @@ import io.atomix.utils.net.Address;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.ThreadShortage;
 import io.primacy.voters.SystemMessages;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import static io.primacy.testing.Await.await;
 
 import io.atomix.protocols.raft.session.RaftSession;
 import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

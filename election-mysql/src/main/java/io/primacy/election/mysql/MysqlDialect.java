@@ -1,10 +1,10 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.jdbc.Dialect;
-import io.primacy.election.jdbc.FailoverAdvice;
-import io.primacy.election.jdbc.HistorySql;
-import io.primacy.election.jdbc.Primary;
-import io.primacy.election.jdbc.RecordSql;
+import io.primacy.election.jdbc.internal.Dialect;
+import io.primacy.election.jdbc.internal.FailoverAdvice;
+import io.primacy.election.jdbc.internal.HistorySql;
+import io.primacy.election.jdbc.internal.Primary;
+import io.primacy.election.jdbc.internal.RecordSql;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.MysqlDurability;

@@ -1,7 +1,7 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.jdbc.RaiseSql;
-import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.jdbc.internal.RaiseSql;
+import io.primacy.election.jdbc.internal.RecoverySql;
 import java.sql.SQLException;
 import java.util.List;
 

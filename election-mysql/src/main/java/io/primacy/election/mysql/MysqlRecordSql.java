@@ -1,7 +1,7 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.jdbc.RecordSql;
-import io.primacy.election.jdbc.SqlConnection;
+import io.primacy.election.jdbc.internal.RecordSql;
+import io.primacy.election.jdbc.internal.SqlConnection;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -1,6 +1,6 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.jdbc.internal.RecoverySql;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.VersionClock;

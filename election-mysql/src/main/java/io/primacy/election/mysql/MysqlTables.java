@@ -1,6 +1,6 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.internal.Dialect;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 

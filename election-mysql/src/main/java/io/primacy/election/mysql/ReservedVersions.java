@@ -1,6 +1,6 @@
 package io.primacy.election.mysql;
 
-import static io.primacy.election.jdbc.RecoverySql.PROGRESS;
+import static io.primacy.election.jdbc.internal.RecoverySql.PROGRESS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.sql.SQLException;

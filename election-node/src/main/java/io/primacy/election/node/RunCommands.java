@@ -31,7 +31,7 @@ import io.primacy.election.node.run.WitnessProcess;
 import io.primacy.election.node.supervise.SecurityProperties;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.service.health.ProcessTree;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.service.health.internal.ProcessTree;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;

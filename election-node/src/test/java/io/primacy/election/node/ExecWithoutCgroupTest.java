@@ -4,7 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.node.Commands.Answer;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;

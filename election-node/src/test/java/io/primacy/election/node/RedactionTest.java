@@ -9,7 +9,7 @@ import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.spi.BackendException;
-import io.primacy.election.spi.Secrets;
+import io.primacy.election.internal.Secrets;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.util.List;

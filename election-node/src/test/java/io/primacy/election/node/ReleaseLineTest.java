@@ -4,7 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.internal.Release;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.Processes;

@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
 import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.jdbc.Backoff;
+import io.primacy.election.jdbc.internal.Backoff;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;

@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.FailoverAdvice;
-import io.primacy.election.jdbc.Primary;
+import io.primacy.election.jdbc.internal.FailoverAdvice;
+import io.primacy.election.jdbc.internal.Primary;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;

@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Connector;
-import io.primacy.election.jdbc.StoreStatus;
+import io.primacy.election.jdbc.internal.Connector;
+import io.primacy.election.jdbc.internal.StoreStatus;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend;

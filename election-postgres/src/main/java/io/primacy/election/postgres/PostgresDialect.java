@@ -1,8 +1,8 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Dialect;
-import io.primacy.election.jdbc.HistorySql;
-import io.primacy.election.jdbc.RecordSql;
+import io.primacy.election.jdbc.internal.Dialect;
+import io.primacy.election.jdbc.internal.HistorySql;
+import io.primacy.election.jdbc.internal.RecordSql;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 

@@ -1,9 +1,9 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.HistorySql;
-import io.primacy.election.jdbc.RaiseSql;
-import io.primacy.election.jdbc.RecoverySql;
-import io.primacy.election.jdbc.ServerState;
+import io.primacy.election.jdbc.internal.HistorySql;
+import io.primacy.election.jdbc.internal.RaiseSql;
+import io.primacy.election.jdbc.internal.RecoverySql;
+import io.primacy.election.jdbc.internal.ServerState;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.RaiseSql;
+import io.primacy.election.jdbc.internal.RaiseSql;
 import java.sql.SQLException;
 import java.util.Optional;
 

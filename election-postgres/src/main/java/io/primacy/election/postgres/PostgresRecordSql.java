@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.RecordSql;
+import io.primacy.election.jdbc.internal.RecordSql;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Dialect;
-import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.jdbc.internal.Dialect;
+import io.primacy.election.jdbc.internal.RecoverySql;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.VersionClock;

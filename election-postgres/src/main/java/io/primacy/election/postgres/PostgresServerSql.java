@@ -1,10 +1,10 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.ServerIdentity;
-import io.primacy.election.jdbc.ServerIdentity.Mode;
-import io.primacy.election.jdbc.ServerSql;
-import io.primacy.election.jdbc.WritableServer;
-import io.primacy.election.jdbc.WritableServer.Lineage;
+import io.primacy.election.jdbc.internal.ServerIdentity;
+import io.primacy.election.jdbc.internal.ServerIdentity.Mode;
+import io.primacy.election.jdbc.internal.ServerSql;
+import io.primacy.election.jdbc.internal.WritableServer;
+import io.primacy.election.jdbc.internal.WritableServer.Lineage;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.internal.Dialect;
 import io.primacy.election.spi.BackendException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

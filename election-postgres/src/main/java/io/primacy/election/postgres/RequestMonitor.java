@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.StoreStatus;
+import io.primacy.election.jdbc.internal.StoreStatus;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.time.Duration;

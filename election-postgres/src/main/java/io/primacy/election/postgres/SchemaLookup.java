@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Backoff;
+import io.primacy.election.jdbc.internal.Backoff;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;

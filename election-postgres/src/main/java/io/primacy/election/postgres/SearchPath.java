@@ -3,7 +3,7 @@ package io.primacy.election.postgres;
 import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.internal.WarningTexts;
-import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.internal.Dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

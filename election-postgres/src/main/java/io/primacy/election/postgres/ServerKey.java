@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.internal.Dialect;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;

@@ -5,7 +5,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.election.jdbc.Backoff;
+import io.primacy.election.jdbc.internal.Backoff;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.postgres.PostgresServer;

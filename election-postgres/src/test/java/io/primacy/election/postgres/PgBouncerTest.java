@@ -6,7 +6,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;

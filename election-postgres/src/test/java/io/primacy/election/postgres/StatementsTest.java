@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.primacy.election.jdbc.RecordSql;
-import io.primacy.election.jdbc.RecoverySql;
-import io.primacy.election.jdbc.ServerIdentity;
-import io.primacy.election.jdbc.ServerIdentity.Mode;
-import io.primacy.election.jdbc.ServerState;
+import io.primacy.election.jdbc.internal.RecordSql;
+import io.primacy.election.jdbc.internal.RecoverySql;
+import io.primacy.election.jdbc.internal.ServerIdentity;
+import io.primacy.election.jdbc.internal.ServerIdentity.Mode;
+import io.primacy.election.jdbc.internal.ServerState;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

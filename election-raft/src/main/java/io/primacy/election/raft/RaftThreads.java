@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.spi.DaemonThreads;
+import io.primacy.election.internal.DaemonThreads;
 
 /**
  * Creates the threads of the Raft store, except those of JGroups, whose thread factory is in {@link

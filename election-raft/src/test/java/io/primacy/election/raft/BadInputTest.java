@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.voters.RefusedVoters;
 import java.io.IOException;
 import java.nio.ByteBuffer;

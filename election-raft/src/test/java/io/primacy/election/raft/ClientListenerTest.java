@@ -3,7 +3,7 @@ package io.primacy.election.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.ThreadShortage;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.raft.Stack.StackFile;
 import io.primacy.election.spi.embedded.OwnAddress;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.LogCapture;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;

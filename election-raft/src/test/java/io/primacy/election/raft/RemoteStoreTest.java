@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Wire.Frame;
 import io.primacy.election.spi.BackendException;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.OwnThread;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

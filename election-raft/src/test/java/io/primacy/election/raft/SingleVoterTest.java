@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.spi.embedded.VoterAddress;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -22,7 +22,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.TlsFiles;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.testing.Certificates;
 import io.primacy.testing.LogCapture;
 import java.net.InetAddress;

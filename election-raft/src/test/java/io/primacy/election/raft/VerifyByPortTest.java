@@ -3,7 +3,7 @@ package io.primacy.election.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.primacy.election.service;
 
-import io.primacy.election.spi.DaemonThreads;
+import io.primacy.election.internal.DaemonThreads;
 import java.util.concurrent.ThreadFactory;
 
 /**

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import io.primacy.election.service.health.DatabaseAffinity;
+import io.primacy.election.service.health.internal.DatabaseAffinity;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.election.service.health.HealthCheck;

@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.spi.DaemonThreads;
+import io.primacy.election.internal.DaemonThreads;
 import java.util.concurrent.CountDownLatch;
 
 /** Creates the threads of this store, except those of ZooKeeper's client and Curator. */

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.Certificates;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;

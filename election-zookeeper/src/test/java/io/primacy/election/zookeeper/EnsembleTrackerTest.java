@@ -2,7 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.Properties;

@@ -6,7 +6,7 @@ import static io.primacy.election.zookeeper.SeparateNode.REVOKED;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
 import java.io.BufferedReader;

@@ -3,8 +3,8 @@ package io.primacy.election.zookeeper;
 import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.testing.Certificates;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.Processes;

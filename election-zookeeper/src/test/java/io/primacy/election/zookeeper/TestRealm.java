@@ -2,7 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static io.primacy.testing.Await.await;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.Platform;
 import io.primacy.testing.Processes;
 import java.io.IOException;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.primacy.election.Elections;
 import io.primacy.election.Leadership;
-import io.primacy.election.jdbc.SqlProvider;
+import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.spring.internal.config.MemoryStore;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.util.ArrayList;

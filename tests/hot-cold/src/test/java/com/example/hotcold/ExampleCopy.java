@@ -3,7 +3,7 @@ package com.example.hotcold;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;

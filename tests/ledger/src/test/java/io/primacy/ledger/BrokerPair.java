@@ -7,7 +7,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.LeaderElection;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.primacy.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.nio.file.Files;

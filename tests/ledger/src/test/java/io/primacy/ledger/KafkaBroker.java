@@ -2,7 +2,7 @@ package io.primacy.ledger;
 
 import static io.primacy.testing.Await.await;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

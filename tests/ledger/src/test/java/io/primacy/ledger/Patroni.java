@@ -3,7 +3,7 @@ package io.primacy.ledger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.Platform;
 import io.primacy.testing.Processes;

@@ -1,6 +1,6 @@
 package io.primacy.ledger;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.ledger.workers.Workers;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;

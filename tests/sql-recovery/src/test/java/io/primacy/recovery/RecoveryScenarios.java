@@ -17,7 +17,7 @@ import io.primacy.election.JobRun;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.recovery.CheckedNodes.Node;
 import io.primacy.testing.ThreadShortage;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.primacy.containers;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.Await;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.node.Main;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.service.health.Schedule;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.kubernetes.KubernetesProcesses;
 import io.primacy.kubernetes.KubernetesServer;
 import io.primacy.testing.JavaCommand;

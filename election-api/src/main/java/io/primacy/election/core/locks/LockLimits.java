@@ -8,7 +8,7 @@ import io.primacy.election.core.locks.LockRules.ClaimRequest;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.internal.Durations;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.primacy.election.core.locks;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
 import io.primacy.election.internal.Durations;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -60,10 +60,6 @@ public final class ServerMemory {
     return missing;
   }
 
-  Map<String, Long> versions() {
-    return Map.copyOf(versionsByPath);
-  }
-
   /** Remembers these versions, given by record path. */
   public void remember(Map<String, Long> versions) {
     versionsByPath.putAll(versions);

@@ -9,7 +9,7 @@ import io.primacy.election.service.internal.config.MisplacedKeys;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Source;
 import io.primacy.election.service.internal.config.Value;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -19,7 +19,7 @@ import io.primacy.election.internal.ConfigLimits;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Origin.Syntax;
 import io.primacy.election.service.internal.config.Value;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.io.File;
 import java.net.URI;
 import java.net.URL;

@@ -4,7 +4,7 @@ import static io.primacy.election.node.config.ConfigFile.refused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.election.internal.ConfigLimits;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.primacy.election.node.http;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.node.config.HttpConfig;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -8,7 +8,7 @@ import io.primacy.election.ShardGroupView;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Liveness;
 import io.primacy.election.service.internal.StoredTime;
-import io.primacy.election.spi.Nearest;
+import io.primacy.election.internal.Nearest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.LocalDateTime;

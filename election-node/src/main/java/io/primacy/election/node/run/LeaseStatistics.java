@@ -5,7 +5,7 @@ import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.spi.ShortFile;
+import io.primacy.election.internal.ShortFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

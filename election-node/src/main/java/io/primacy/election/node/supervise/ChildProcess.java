@@ -1,7 +1,7 @@
 package io.primacy.election.node.supervise;
 
 import io.primacy.election.node.config.WatchdogConfig;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

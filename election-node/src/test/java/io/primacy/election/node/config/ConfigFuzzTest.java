@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
-import io.primacy.election.tck.wire.Fuzzer;
+import io.primacy.election.tck.internal.wire.Fuzzer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

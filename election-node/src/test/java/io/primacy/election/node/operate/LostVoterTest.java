@@ -14,7 +14,7 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

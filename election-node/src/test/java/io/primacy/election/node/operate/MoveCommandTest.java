@@ -16,7 +16,7 @@ import io.primacy.election.node.console.Json;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.service.health.internal.FailureReason;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,9 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.service.health.internal.NameLookup;
 import io.primacy.election.internal.DriverLog;
 import io.primacy.election.internal.Durations;
-import io.primacy.election.spi.Secrets;
+import io.primacy.election.internal.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.sql.Connection;
@@ -51,12 +52,6 @@ public record JdbcAccess(
   private static final Pattern HOSTS_FOR_DISPLAY =
       Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
 
-  /**
-   * Finds the servers in a URL, including Oracle's forms {@code @db:1521} and {@code (HOST=db)}.
-   */
-  private static final Pattern HOSTS_FOR_LOOKUP =
-      Pattern.compile("(?i)(?://|@|\\(host ?= ?)([\\w.:,-]++)(?!.*@|//)");
-
   /** The settings that {@link #of} reads. */
   public static final List<Setting<?>> SETTINGS = List.of(URL_SETTING, USER, PASSWORD, PROPERTIES);
 
@@ -99,23 +94,6 @@ public record JdbcAccess(
 
   Optional<String> hostsForDisplay() {
     return HOSTS_FOR_DISPLAY.matcher(url).results().map(found -> found.group(1)).findFirst();
-  }
-
-  /**
-   * Returns the hosts for a {@link NameLookup}, as {@code socket://HOST}. That is the scheme under
-   * which the JVM selects a proxy for a TCP connection.
-   */
-  List<String> hostsForLookup() {
-    String beforeOptions = url.split("[;?]", 2)[0];
-    if (url.indexOf('@', beforeOptions.length()) >= 0) {
-      return List.of(); // What looks like a host could be part of a password.
-    }
-    return HOSTS_FOR_LOOKUP
-        .matcher(beforeOptions)
-        .results()
-        .flatMap(found -> Stream.of(found.group(1).split(",")))
-        .map(server -> "socket://" + server.replaceFirst(":.*", ""))
-        .toList();
   }
 
   private Properties properties(int seconds) {

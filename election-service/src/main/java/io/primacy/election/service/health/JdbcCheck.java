@@ -1,5 +1,7 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.service.health.internal.NameLookup;
+import io.primacy.election.service.health.internal.FailureReason;
 import io.primacy.election.spi.Setting;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,7 +31,7 @@ final class JdbcCheck implements DescribedCheck {
 
   @Override
   public List<String> servers() {
-    return access.hostsForLookup();
+    return NameLookup.hostsOf(access.url());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.service.health.internal.Prober;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.service.health.internal.Prober;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;

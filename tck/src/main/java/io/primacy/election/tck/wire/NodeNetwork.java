@@ -1,5 +1,7 @@
 package io.primacy.election.tck.wire;
 
+import io.primacy.election.tck.internal.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.WireThreads;
 import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.tck.Fault;

@@ -1,5 +1,6 @@
 package io.primacy.election.tck.wire;
 
+import io.primacy.election.tck.internal.wire.WireThreads;
 import io.primacy.election.tck.Outage;
 import java.io.IOException;
 import java.net.BindException;

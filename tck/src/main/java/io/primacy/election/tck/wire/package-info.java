@@ -1,7 +1,4 @@
-/**
- * Tools for the tests of stores: free ports, network faults, power loss of a server, and damaged
- * input.
- */
+/** Tools for the tests of stores: network faults, and power loss of a server. */
 @NullMarked
 package io.primacy.election.tck.wire;
 

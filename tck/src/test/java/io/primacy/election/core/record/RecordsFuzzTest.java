@@ -22,7 +22,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
-import io.primacy.election.tck.wire.Fuzzer;
+import io.primacy.election.tck.internal.wire.Fuzzer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

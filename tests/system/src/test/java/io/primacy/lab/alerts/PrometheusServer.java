@@ -4,7 +4,7 @@ import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.election.node.console.Json;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.primacy.lab.alerts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ParentWatch;
 import io.primacy.testing.Processes;

@@ -4,7 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Timing;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.lab.exec.SupervisedNode.Line;

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Timing;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.lab.exec.SupervisedNode.Line;

@@ -3,7 +3,7 @@ package io.primacy.lab.exec;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;

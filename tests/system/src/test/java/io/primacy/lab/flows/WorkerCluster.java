@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.ClusterStore;

@@ -3,7 +3,7 @@ package io.primacy.lab.inventory;
 import io.primacy.election.Elections;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.config.NodeConfig;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ParentWatch;
 import io.primacy.testing.Await;

@@ -3,7 +3,7 @@ package io.primacy.lab.manual;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import java.io.File;

@@ -2,7 +2,7 @@ package io.primacy.lab.manual;
 
 import static io.primacy.testing.Await.await;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import java.io.File;

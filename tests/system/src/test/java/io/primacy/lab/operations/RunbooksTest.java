@@ -15,7 +15,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.node.config.NodeConfig;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;

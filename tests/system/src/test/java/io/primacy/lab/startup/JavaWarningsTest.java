@@ -3,7 +3,7 @@ package io.primacy.lab.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.node.Main;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.mysql.MysqlServer;

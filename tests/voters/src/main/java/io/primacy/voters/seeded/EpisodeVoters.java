@@ -2,7 +2,7 @@ package io.primacy.voters.seeded;
 
 import static io.primacy.testing.Await.await;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.OwnThread;
 import io.primacy.voters.LocalVoters;
 import io.primacy.voters.SystemMessages;

@@ -1,6 +1,6 @@
 package io.primacy.lab.bench;
 
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.AdvisoryLockLibrary;
 import io.primacy.lab.bench.library.ElectionLibraries;

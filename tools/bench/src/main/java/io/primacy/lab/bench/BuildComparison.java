@@ -2,7 +2,7 @@ package io.primacy.lab.bench;
 
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.ResultFolder;
 import io.primacy.lab.cluster.Threads;

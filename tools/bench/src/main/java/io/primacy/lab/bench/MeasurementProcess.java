@@ -6,7 +6,7 @@ import io.primacy.election.node.Main;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Threads;

@@ -1,7 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.lab.cluster.Threads;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;

@@ -1,6 +1,6 @@
 package io.primacy.lab.bench;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.bench.library.QuorumLibrary;
 import io.primacy.lab.cluster.Pause;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.service.health.ProcessTree;
+import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;

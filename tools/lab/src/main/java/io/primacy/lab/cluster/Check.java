@@ -1,12 +1,12 @@
 package io.primacy.lab.cluster;
 
 import io.primacy.election.internal.Plural;
-import io.primacy.election.tck.history.Bounds;
-import io.primacy.election.tck.history.Event;
-import io.primacy.election.tck.history.Event.Kind;
-import io.primacy.election.tck.history.HistoryChecker;
-import io.primacy.election.tck.history.HistoryFile;
-import io.primacy.election.tck.history.Violation;
+import io.primacy.election.tck.internal.history.Bounds;
+import io.primacy.election.tck.internal.history.Event;
+import io.primacy.election.tck.internal.history.Event.Kind;
+import io.primacy.election.tck.internal.history.HistoryChecker;
+import io.primacy.election.tck.internal.history.HistoryFile;
+import io.primacy.election.tck.internal.history.Violation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

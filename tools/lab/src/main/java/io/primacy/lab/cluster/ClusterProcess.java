@@ -3,7 +3,7 @@ package io.primacy.lab.cluster;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import io.primacy.testing.Platform;
 import java.nio.file.Path;
 import java.time.Duration;

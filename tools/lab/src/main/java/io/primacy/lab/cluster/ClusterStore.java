@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
 import io.primacy.election.Timing;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

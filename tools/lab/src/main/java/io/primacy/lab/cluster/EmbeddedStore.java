@@ -2,7 +2,7 @@ package io.primacy.lab.cluster;
 
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

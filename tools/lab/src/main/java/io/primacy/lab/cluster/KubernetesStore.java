@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.kubernetes.KubernetesServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

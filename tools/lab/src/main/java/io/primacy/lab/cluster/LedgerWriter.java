@@ -7,8 +7,8 @@ import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
-import io.primacy.election.tck.history.Event.Kind;
-import io.primacy.election.tck.history.HistoryFile;
+import io.primacy.election.tck.internal.history.Event.Kind;
+import io.primacy.election.tck.internal.history.HistoryFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -46,13 +46,13 @@ final class LedgerWriter implements Contender, NodeExtension {
     void add(Kind kind, long token, long number) {
       long now = HistoryFile.now();
       history.add(
-          io.primacy.election.tck.history.Event.at(now, member, election, kind, token, "")
+          io.primacy.election.tck.internal.history.Event.at(now, member, election, kind, token, "")
               .withNumber(number));
     }
 
     private void add(Ledger.Outcome outcome, long begin, long end) {
       history.add(
-          new io.primacy.election.tck.history.Event(
+          new io.primacy.election.tck.internal.history.Event(
               begin,
               end,
               member,
@@ -61,7 +61,7 @@ final class LedgerWriter implements Contender, NodeExtension {
               outcome.entry().token(),
               outcome.accepted()
                   ? outcome.entry().sequence()
-                  : io.primacy.election.tck.history.Event.NONE,
+                  : io.primacy.election.tck.internal.history.Event.NONE,
               ""));
     }
   }

@@ -7,7 +7,7 @@ import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
-import io.primacy.election.tck.history.HistoryFile;
+import io.primacy.election.tck.internal.history.HistoryFile;
 import io.primacy.lab.cluster.LockHistory.Hold;
 import java.io.FileOutputStream;
 import java.io.IOException;

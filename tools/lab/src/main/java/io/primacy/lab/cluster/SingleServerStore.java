@@ -1,8 +1,8 @@
 package io.primacy.lab.cluster;
 
 import io.primacy.election.Timing;
-import io.primacy.election.tck.wire.FreePorts;
-import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.primacy.lab.cluster;
 
 import io.primacy.election.Timing;
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.ZooKeeperSetup;
 import java.io.File;
 import java.io.IOException;

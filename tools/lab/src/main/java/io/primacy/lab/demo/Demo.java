@@ -4,7 +4,7 @@ import static io.primacy.lab.demo.DemoCluster.PROCESS_LIMIT;
 import static io.primacy.lab.demo.DemoCluster.TIMING;
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;

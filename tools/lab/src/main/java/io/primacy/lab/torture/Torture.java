@@ -1,9 +1,9 @@
 package io.primacy.lab.torture;
 
 import io.primacy.election.Timing;
-import io.primacy.election.tck.history.Bounds;
-import io.primacy.election.tck.history.Event.Kind;
-import io.primacy.election.tck.history.HistoryFile;
+import io.primacy.election.tck.internal.history.Bounds;
+import io.primacy.election.tck.internal.history.Event.Kind;
+import io.primacy.election.tck.internal.history.HistoryFile;
 import io.primacy.lab.cluster.AdaptiveLease;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Cluster;

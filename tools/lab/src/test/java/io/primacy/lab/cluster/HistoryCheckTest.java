@@ -3,9 +3,9 @@ package io.primacy.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.election.tck.history.Bounds;
-import io.primacy.election.tck.history.Event;
-import io.primacy.election.tck.history.Event.Kind;
+import io.primacy.election.tck.internal.history.Bounds;
+import io.primacy.election.tck.internal.history.Event;
+import io.primacy.election.tck.internal.history.Event.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.ConfigLimits;
 import io.primacy.election.internal.DeclaredKey;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.Names;
 import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.service.ServiceConfig;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import io.primacy.spring.internal.StartupException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
 import io.primacy.election.service.internal.config.MisplacedKeys;
-import io.primacy.election.spi.Excerpt;
-import io.primacy.election.spi.Nearest;
+import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.Nearest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

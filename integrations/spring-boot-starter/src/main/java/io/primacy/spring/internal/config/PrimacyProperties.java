@@ -3,7 +3,7 @@ package io.primacy.spring.internal.config;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Names;
 import io.primacy.election.internal.ValueChecks;
-import io.primacy.election.spi.Excerpt;
+import io.primacy.election.internal.Excerpt;
 import io.primacy.spring.internal.StartupException;
 import java.util.List;
 import java.util.Map;

@@ -17,7 +17,7 @@ import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
-import io.primacy.election.tck.history.Event.Kind;
+import io.primacy.election.tck.internal.history.Event.Kind;
 import io.primacy.election.tck.sim.Machine;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.PortBinding;
 import io.primacy.election.tck.Outage;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,7 +1,7 @@
 package io.primacy.election.tck.internal.servers;
 
 import io.primacy.election.tck.Outage;
-import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,0 +1,38 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.threads.Threads;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Creates daemon threads that log their uncaught exceptions.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
+public final class DaemonThreads {
+
+  private DaemonThreads() {}
+
+  /** Creates a thread without starting it. Its failure goes to the logger with the given name. */
+  public static Thread create(String logger, String name, Runnable task) {
+    return create(logger, Threads.PLATFORM, name, task);
+  }
+
+  /** Creates the thread with the given factory, so that a test can simulate a limit on threads. */
+  public static Thread create(String logger, ThreadFactory factory, String name, Runnable task) {
+    Thread thread = Threads.newDaemon(factory, name, task);
+    thread.setUncaughtExceptionHandler((failed, failure) -> report(logger, failed, failure));
+    return thread;
+  }
+
+  /* The application's own handler still gets the failure, because it may want to exit. */
+  private static void report(String logger, Thread thread, Throwable failure) {
+    try {
+      System.getLogger(logger).log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+    } finally {
+      Thread.UncaughtExceptionHandler defaultHandler = Thread.getDefaultUncaughtExceptionHandler();
+      if (defaultHandler != null) {
+        defaultHandler.uncaughtException(thread, failure);
+      }
+    }
+  }
+}

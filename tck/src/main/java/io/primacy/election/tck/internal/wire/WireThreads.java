@@ -1,0 +1,33 @@
+package io.primacy.election.tck.internal.wire;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Creates the threads of proxies and fuzzers, as daemons, so that they cannot keep a test JVM
+ * alive.
+ */
+public final class WireThreads {
+
+  private WireThreads() {}
+
+  public static Thread start(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  /**
+   * Sleeps, and returns true. If interrupted, returns false at once and keeps the interrupt flag
+   * set.
+   */
+  public static boolean sleep(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

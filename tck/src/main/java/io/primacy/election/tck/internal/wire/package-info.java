@@ -1,0 +1,5 @@
+/** Ports, a TCP proxy and a fuzzer, for the kit and for Primacy's own tests. */
+@NullMarked
+package io.primacy.election.tck.internal.wire;
+
+import org.jspecify.annotations.NullMarked;
