@@ -58,7 +58,7 @@ public final class FailureText {
   public static String of(Throwable failure) {
     try {
       return of(failure.toString(), failure);
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | Error _) {
       return failure.getClass().getName();
     }
   }

@@ -23,7 +23,7 @@ public final class Internals {
       return elections.operations() instanceof Administration admin
           ? Optional.of(admin)
           : Optional.empty();
-    } catch (UnsupportedOperationException e) {
+    } catch (UnsupportedOperationException _) {
       return Optional.empty();
     }
   }

@@ -71,7 +71,7 @@ public final class Library {
         pom.load(file);
       }
       return Optional.ofNullable(pom.getProperty("version")).or(this::versionInManifest);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

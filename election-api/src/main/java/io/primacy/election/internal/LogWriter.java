@@ -92,7 +92,7 @@ public final class LogWriter {
         remainingNanos = deadline - System.nanoTime()) {
       try {
         TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         interrupted = true; // The interrupt is meant for the caller's work, and is restored below.
       }
     }
@@ -113,7 +113,7 @@ public final class LogWriter {
               Level.WARNING,
               Plural.of(lost, "line was", "lines were") + " dropped, because the log was blocked");
         }
-      } catch (RuntimeException | Error e) {
+      } catch (RuntimeException | Error _) {
         // The logger fails or memory has run out, so nothing can be reported.
       }
     }

@@ -48,7 +48,7 @@ public final class LowMemory {
         try {
           next = loop.schedule(period, this);
           break;
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
           pause();
         }
       }

@@ -5,9 +5,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Suggests the closest known name for a misspelt one.
- */
+/** Suggests the closest known name for a misspelt one. */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Nearest {
 

@@ -51,7 +51,7 @@ public final class OwnCertificate {
         each.checkValidity();
       }
       return true;
-    } catch (CertificateException e) {
+    } catch (CertificateException _) {
       return false;
     }
   }

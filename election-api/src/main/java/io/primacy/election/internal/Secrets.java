@@ -1,12 +1,9 @@
 package io.primacy.election.internal;
 
-import io.primacy.election.spi.Settings;
 import java.net.URL;
 import java.util.regex.Pattern;
 
-/**
- * Hides the passwords in URLs and settings. If in doubt, it hides too much.
- */
+/** Hides the passwords in URLs and settings. If in doubt, it hides too much. */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Secrets {
 

@@ -259,7 +259,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public Optional<SharedSessions> sharedSessions() {
-    return recovery.map(any -> new BlockingSessions(this));
+    return recovery.map(_ -> new BlockingSessions(this));
   }
 
   CompletionStage<Map<String, StoredRecord>> openSessionsAfter(String node, int limit) {

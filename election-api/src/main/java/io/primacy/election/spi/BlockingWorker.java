@@ -448,7 +448,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private void awaitWakeUp(long deadlineNanos) {
     try {
       wakeUps.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // Only abort() interrupts this thread, and the caller then finds that isActive() is false.
     }
   }

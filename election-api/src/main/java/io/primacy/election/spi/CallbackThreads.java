@@ -207,7 +207,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private void await() {
     try {
       TimeUnit.NANOSECONDS.timedWait(lock, FOREVER);
-    } catch (InterruptedException ignored) {
+    } catch (InterruptedException _) {
       // The exception has cleared the flag, and the caller's loop checks the queue again.
     }
   }

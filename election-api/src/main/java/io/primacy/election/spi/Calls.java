@@ -68,7 +68,7 @@ public final class Calls {
       Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
     End end = trackWithTimeout(call, request, unanswered);
-    call.whenComplete((value, error) -> source.cancel(/* mayInterruptIfRunning= */ false));
+    call.whenComplete((_, error) -> source.cancel(/* mayInterruptIfRunning= */ false));
     source.whenComplete((value, error) -> {
       if (error == null) {
         loop.execute(() -> complete(call, () -> result.apply(value)));
@@ -97,9 +97,9 @@ public final class Calls {
       if (!closer.join(timeout)) {
         LOG.log(Level.DEBUG, "The backend is still closing in the background: {0}", thread);
       }
-    } catch (OutOfMemoryError e) { // Java reports a thread limit as an OutOfMemoryError.
+    } catch (OutOfMemoryError _) { // Java reports a thread limit as an OutOfMemoryError.
       release.run();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       loop.close();
@@ -118,7 +118,7 @@ public final class Calls {
             () ->
                 end.abort(
                     "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(), null));
-    call.whenComplete((value, error) -> {
+    call.whenComplete((_, error) -> {
       pendingCalls.remove(end);
       timer.close();
     });

@@ -37,7 +37,7 @@ final class PodToken {
       byte[] claims = Base64.getUrlDecoder().decode(parts[1]);
       Matcher machine = MACHINE.matcher(new String(claims, StandardCharsets.UTF_8));
       return machine.find() ? Optional.of(machine.group(1)) : Optional.empty();
-    } catch (IOException | IllegalArgumentException | SecurityException e) {
+    } catch (IOException | IllegalArgumentException | SecurityException _) {
       return Optional.empty(); // The name is only informational.
     }
   }

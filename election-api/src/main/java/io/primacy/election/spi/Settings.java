@@ -53,7 +53,7 @@ public final class Settings {
       List<Setting<?>> declarations,
       Map<String, String> raw,
       List<String> problems) {
-    return check(prefix, declarations, raw, (key, message) -> problems.add(message));
+    return check(prefix, declarations, raw, (_, message) -> problems.add(message));
   }
 
   /**

@@ -35,7 +35,7 @@ enum SystemEnvironment implements Environment {
           try {
             String seconds = Files.readString(UPTIME).split(" ", 2)[0];
             return OptionalLong.of(new BigDecimal(seconds).movePointRight(9).longValueExact());
-          } catch (IOException | ArithmeticException | NumberFormatException e) {
+          } catch (IOException | ArithmeticException | NumberFormatException _) {
             return OptionalLong.empty(); // Not Linux.
           }
         }

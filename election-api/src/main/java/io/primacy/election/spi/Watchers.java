@@ -19,7 +19,7 @@ public final class Watchers {
     Watcher watcher = new Watcher(hint);
     watchers.compute(
         path,
-        (key, existing) -> {
+        (_, existing) -> {
           Set<Watcher> all = existing == null ? ConcurrentHashMap.newKeySet() : existing;
           all.add(watcher);
           return all;
@@ -60,7 +60,7 @@ public final class Watchers {
   private void remove(String path, Watcher watcher) {
     watchers.computeIfPresent(
         path,
-        (key, all) -> {
+        (_, all) -> {
           all.remove(watcher);
           return all.isEmpty() ? null : all;
         });

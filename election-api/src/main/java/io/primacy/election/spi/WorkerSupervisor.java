@@ -121,7 +121,7 @@ final class WorkerSupervisor {
       if (worker.thread().isAlive()) {
         worker.abort();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

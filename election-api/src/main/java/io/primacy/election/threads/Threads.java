@@ -94,7 +94,7 @@ public final class Threads {
   public static void tryToLog(Logger log, Level level, String message, Throwable failure) {
     try {
       log.log(level, message, failure);
-    } catch (RuntimeException | Error ignored) {
+    } catch (RuntimeException | Error _) {
       // The caller's thread must survive: it may still have to end a leadership.
     }
   }

@@ -144,7 +144,7 @@ final class ClientPort {
     } catch (ExecutionException | TimeoutException e) {
       // A holder that releases the port also closes this connection instead of answering.
       LOG.log(Level.DEBUG, "The request to release " + holder + " has ended", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       sender.close();

@@ -108,8 +108,7 @@ final class LogCheck {
     if (!segments.isEmpty() && segments.getFirst().firstIndex() > 1) {
       // Stored data of an early preview that died while replacing its log can have an empty segment
       // that begins at, say, entry 101. If the next leader sent entries from 90 on, Atomix would
-      // store
-      // them under the wrong indexes.
+      // store them under the wrong indexes.
       try (FileChannel empty =
           FileChannel.open(segments.getFirst().file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);

@@ -203,7 +203,7 @@ final class Network implements AutoCloseable {
   public void close() {
     try {
       connections.close().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       LOG.log(Level.DEBUG, "Closing the network failed", e);
@@ -442,7 +442,7 @@ final class Network implements AutoCloseable {
         return NetUtil.createInetAddressFromIpAddressString(client.host()) == null
             ? null
             : Member.member(id, address(client));
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         return null; // This is not the name of a client.
       }
     }

@@ -45,7 +45,7 @@ final class OpenRequests {
     Request<R> request = new Request<>(answer, response);
     // Register the request before Atomix sees it, because the leader may step down at once.
     open.add(request);
-    answer.whenComplete((value, error) -> open.remove(request));
+    answer.whenComplete((_, error) -> open.remove(request));
     handler
         .get()
         .whenComplete((value, error) -> {

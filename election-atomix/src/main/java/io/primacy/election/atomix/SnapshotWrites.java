@@ -46,7 +46,7 @@ final class SnapshotWrites {
       } else {
         LOG.log(Level.WARNING, "The voter stops while it still writes a snapshot to " + directory);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -78,11 +78,11 @@ final class VoterSurvey {
     return network
         .ask(voter, SUBJECT, callTimeout.dividedBy(2))
         .thenApply(answer -> Report.decode(voter, answer))
-        .exceptionally(failure -> Report.unreachable(voter, network.problem(voter).orElse("")));
+        .exceptionally(_ -> Report.unreachable(voter, network.problem(voter).orElse("")));
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> parts.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> parts.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -86,7 +86,7 @@ final class KubernetesBackend implements ElectionBackend {
   private void logIn() {
     try {
       api.access().credentials().token();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The first call will report the error.
     }
   }
@@ -117,7 +117,8 @@ final class KubernetesBackend implements ElectionBackend {
               notifyEndpoint(key, value, /* isOwnWrite= */ true);
             }
             case WriteOutcome.Conflict(var current) ->
-                current.ifPresent(record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
+                current.ifPresent(
+                    record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
             case WriteOutcome.Unknown _ -> {}
           }
           return outcome;

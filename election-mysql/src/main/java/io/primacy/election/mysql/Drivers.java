@@ -70,7 +70,7 @@ final class Drivers {
               .getDeclaredConstructor()
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError _) {
       // Treat the class as unknown. The caller's error then tells the user what to configure.
       return Optional.empty();
     }
@@ -119,7 +119,7 @@ final class Drivers {
       return WRAPPING_DRIVER_URL.matcher(url).matches()
           ? Optional.of(DriverManager.getDriver(url))
           : Optional.empty();
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return Optional.empty(); // There is no such driver.
     }
   }
@@ -195,7 +195,7 @@ final class Drivers {
         if (created instanceof Driver driver) {
           return Optional.of(driver);
         }
-      } catch (ReflectiveOperationException | LinkageError e) {
+      } catch (ReflectiveOperationException | LinkageError _) {
         // The application has the other driver, or none.
       }
     }

@@ -83,7 +83,7 @@ final class MysqlTables {
     try {
       return BackendException.refused(
           explained.getMessage() + " Ask an administrator to run:\n" + setupScript(database), e);
-    } catch (SQLException ignored) {
+    } catch (SQLException _) {
       return explained;
     }
   }

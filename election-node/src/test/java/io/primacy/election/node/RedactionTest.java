@@ -2,6 +2,7 @@ package io.primacy.election.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.internal.Secrets;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
@@ -9,7 +10,6 @@ import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.spi.BackendException;
-import io.primacy.election.internal.Secrets;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.util.List;

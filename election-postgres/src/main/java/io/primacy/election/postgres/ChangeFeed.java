@@ -123,7 +123,7 @@ final class ChangeFeed {
   void awaitTermination() {
     try {
       thread.join(JOIN_TIMEOUT_MILLIS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -47,7 +47,7 @@ final class Login {
     }
     try {
       return WRAPPER_DRIVER_URL.matcher(url).matches() && DriverManager.getDriver(url) != null;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false; // There is no such driver.
     }
   }
@@ -177,7 +177,7 @@ final class Login {
       } catch (IOException e) {
         throw new SQLException(
             e.getMessage() + " with " + file.getName() + " in the database URL.", e);
-      } catch (InvalidPathException e) {
+      } catch (InvalidPathException _) {
         // The driver reports the invalid path when it connects.
       }
     }
@@ -190,7 +190,7 @@ final class Login {
   static Connection unwrapDriverConnection(Connection connection) {
     try {
       return connection.unwrap(PGConnection.class) instanceof Connection found ? found : connection;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return connection; // Not a PostgreSQL connection; its first use will report that.
     }
   }

@@ -227,7 +227,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     ApplicationDatabase database;
     try {
       database = new ApplicationDatabase(source.get());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.of(Set.of()); // The application's database is not PostgreSQL.
     }
     return Optional.of(database.querySchemas(timeout));

@@ -227,7 +227,7 @@ final class PostgresTables {
               + " Ask an administrator to run this in the database:\n"
               + setupSql(database, use),
           refusal);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return PostgresProblems.toBackendException(refusal); // The connection is closed.
     }
   }

@@ -59,7 +59,7 @@ final class RequestMonitor {
   private boolean awaitCloseOrRetryDelay() {
     try {
       return closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return true;
     }

@@ -117,7 +117,7 @@ class EmbeddingExampleTest {
 
   private static ElectionView.Transition lastTransition(LeaderElection election) {
     List<ElectionView.Transition> transitions = election.view().orElseThrow().transitions();
-    return transitions.get(transitions.size() - 1);
+    return transitions.getLast();
   }
 
   private static String example() throws IOException {

@@ -152,7 +152,7 @@ final class AddressTracker {
       } else if (!hasLeader) {
         requireNoConflict(addressInUse);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (UnknownHostException anotherMachine) {
       if (!hasLeader) {

@@ -547,7 +547,7 @@ final class ClientListener implements AutoCloseable {
           eldest = calls.values().iterator().next();
         }
       }
-      call.whenComplete((value, error) -> {
+      call.whenComplete((_, error) -> {
         synchronized (calls) {
           calls.remove(number);
         }

@@ -63,7 +63,7 @@ record ClusterId(long number, long index, long term) {
       return command.path().equals(PATH)
           ? decode(ByteBuffer.wrap(command.value()))
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty(); // LogApplier reports damaged entries.
     }
   }

@@ -117,9 +117,9 @@ final class HandshakeLimiter {
     try {
       LOG.log(Level.DEBUG, "A connection was not accepted: " + failure);
       closed.await(ACCEPT_BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | Error _) {
       // Logging can fail for the same reason; keep accepting.
     }
   }
@@ -142,7 +142,7 @@ final class HandshakeLimiter {
       RaftThreads.daemon("raft-greets-" + from.getHostAddress(), () -> greet(socket, greeting))
           .start();
       started = true;
-    } catch (OutOfMemoryError e) { // The accepting thread must continue.
+    } catch (OutOfMemoryError _) { // The accepting thread must continue.
       refuse(socket, "no thread can be created");
     } finally {
       if (!started) {
@@ -231,7 +231,7 @@ final class HandshakeLimiter {
     for (String host : hosts) {
       try {
         members.put(host, List.of(InetAddress.getAllByName(host)));
-      } catch (UnknownHostException e) {
+      } catch (UnknownHostException _) {
         LOG.log(Level.DEBUG, "The member host " + host + " cannot be resolved at the moment");
       }
     }
@@ -240,7 +240,7 @@ final class HandshakeLimiter {
   private static boolean isLocalAddress(InetAddress address) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    } catch (SocketException e) {
+    } catch (SocketException _) {
       return false;
     }
   }

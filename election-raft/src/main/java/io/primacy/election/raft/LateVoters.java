@@ -62,9 +62,9 @@ final class LateVoters {
       unconfirmed.forEach(voter -> waits.put(voter.id(), admission.apply(voter)));
       CompletableFuture.allOf(waits.values().toArray(CompletableFuture<?>[]::new))
           .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       waits.values().removeIf(CompletableFuture::isDone);
       LOG.log(
           Level.WARNING,

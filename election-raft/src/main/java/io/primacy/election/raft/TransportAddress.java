@@ -133,7 +133,7 @@ record TransportAddress(OwnAddress address, int port) {
     StackType version = expected instanceof Inet6Address ? StackType.IPv6 : StackType.IPv4;
     try {
       return value != null && expected.equals(Util.getAddress(value, version));
-    } catch (Exception e) {
+    } catch (Exception _) {
       return false; // It is the application's own channel that has to report an unusable value.
     }
   }

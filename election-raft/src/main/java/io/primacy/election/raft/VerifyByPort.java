@@ -90,7 +90,7 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
             TimeUnit.MILLISECONDS.toNanos(timeout) - (System.nanoTime() - startNanos);
         stopped.await(remainingNanos, TimeUnit.NANOSECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       return; // The channel is closed.
     } finally {
       beingVerified.remove(suspect);
@@ -106,9 +106,9 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
           new InetSocketAddress(address.getIpAddress(), address.getPort() + portOffset),
           (int) Math.max(1, timeout));
       return false;
-    } catch (ConnectException e) {
+    } catch (ConnectException _) {
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

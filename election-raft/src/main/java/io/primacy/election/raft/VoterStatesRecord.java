@@ -59,7 +59,7 @@ final class VoterStatesRecord {
                 in.readUTF()));
       }
       return Optional.of(voters);
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -42,7 +42,7 @@ final class VoterSurvey {
       lastStartNanos = now;
       lastSurvey =
           CompletableFuture.allOf(statuses.toArray(CompletableFuture[]::new))
-              .thenApply(done -> statuses.stream().map(CompletableFuture::join).toList());
+              .thenApply(_ -> statuses.stream().map(CompletableFuture::join).toList());
     }
     return lastSurvey.copy();
   }

@@ -114,7 +114,7 @@ final class Wire {
     writer.interrupt();
     try {
       plainSocket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is unusable either way.
     }
   }
@@ -129,7 +129,7 @@ final class Wire {
         }
         stream.flush();
       }
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException | InterruptedException _) {
       close();
     }
   }

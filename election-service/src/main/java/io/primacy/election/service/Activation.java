@@ -89,7 +89,7 @@ public final class Activation {
     }
     try {
       onFailure.accept(this, cause);
-    } catch (VirtualMachineError e) {
+    } catch (VirtualMachineError _) {
       // Leave the retry to the next periodic call. Waiting for memory here might never end, because
       // the caller may be holding it.
       swapUnreported(cause);

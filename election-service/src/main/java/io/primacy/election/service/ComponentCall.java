@@ -57,11 +57,11 @@ final class ComponentCall {
           CompletableFuture.anyOf(completion, cancellation)
               .get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
           return completion.isDone();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true; // Keeps waiting. The flag is restored below.
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (TimeoutException | ExecutionException _) {
           return completion.isDone();
-        } catch (OutOfMemoryError e) { // Retry, because throwing would lose track of the call.
+        } catch (OutOfMemoryError _) { // Retry, because throwing would lose track of the call.
           if (completion.isDone() || cancellation.isDone() || deadline - System.nanoTime() <= 0) {
             return completion.isDone();
           }
@@ -99,7 +99,7 @@ final class ComponentCall {
   private void runOnNewThread(Runnable task) {
     try {
       ServiceThreads.daemon(threads, name + "-late", task).start();
-    } catch (OutOfMemoryError e) { // No thread can be created, so use this one.
+    } catch (OutOfMemoryError _) { // No thread can be created, so use this one.
       task.run();
     }
   }

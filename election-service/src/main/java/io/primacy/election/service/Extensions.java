@@ -84,7 +84,7 @@ final class Extensions {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
       return true;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -29,7 +29,7 @@ interface Halt {
    * the time left, within the bounds above.
    */
   static long waitMillis(Duration timeLeft) {
-    return Math.max(MIN_LOG_WAIT_MILLIS, Math.min(timeLeft.toMillis() / 2, MAX_LOG_WAIT_MILLIS));
+    return Math.clamp(timeLeft.toMillis() / 2, MIN_LOG_WAIT_MILLIS, MAX_LOG_WAIT_MILLIS);
   }
 
   /**
@@ -53,7 +53,7 @@ interface Halt {
       logThread.start();
       // The wait is bounded, because logging blocks if nobody reads the output.
       logThread.join(waitMillis(timeLeft));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       Runtime.getRuntime().halt(EXIT_CODE);

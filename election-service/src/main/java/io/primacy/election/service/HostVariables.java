@@ -1,9 +1,9 @@
 package io.primacy.election.service;
 
-import io.primacy.election.service.internal.config.Origin;
-import io.primacy.election.service.internal.config.Problems;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.Nearest;
+import io.primacy.election.service.internal.config.Origin;
+import io.primacy.election.service.internal.config.Problems;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -12,9 +12,9 @@ import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.service.health.internal.Prober;
 import io.primacy.election.service.health.internal.Prober.Answer;
-import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.lang.System.Logger;
@@ -161,9 +161,9 @@ public final class LockMigration implements AutoCloseable {
     Duration timeout = timing.drainLimit().plus(timing.lease());
     try {
       closeAsync().toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       LOG.log(Level.WARNING, "The work of " + election.name() + " did not stop within " + timeout);
     } catch (ExecutionException e) {
       throw new IllegalStateException("Never completed exceptionally", e);
@@ -178,7 +178,7 @@ public final class LockMigration implements AutoCloseable {
     if (isCandidate) {
       withdraw();
     }
-    withdrawn.whenComplete((ignored, error) -> whenWorkStopped(this::finish));
+    withdrawn.whenComplete((_, error) -> whenWorkStopped(this::finish));
   }
 
   /**

@@ -52,7 +52,7 @@ class ElectionServiceTest {
     service.close();
 
     assertThat(log).contains("queue false");
-    assertEquals("closed", log.get(log.size() - 1));
+    assertEquals("closed", log.getLast());
     assertTrue(checkClosed.await(120, TimeUnit.SECONDS));
   }
 

@@ -105,7 +105,7 @@ class LifecycleElectionTest {
     assertEquals(LifecycleState.Phase.PASSIVE, first.state().phase(), "before anybody noticed");
 
     assertTrue(time.runUntil(() -> is(second, LifecycleState.Phase.ACTIVE), SOON));
-    assertThat(log.get(log.size() - 1)).as(log::toString).endsWith("LEASE_EXPIRED");
+    assertThat(log.getLast()).as(log::toString).endsWith("LEASE_EXPIRED");
     assertTrue(time.runUntil(() -> is(first, LifecycleState.Phase.STANDBY), SOON));
     assertThat(states).noneMatch("ACTIVE DRAINING"::equals);
   }

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import io.primacy.election.service.health.internal.DatabaseAffinity;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
+import io.primacy.election.service.health.internal.DatabaseAffinity;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;

@@ -98,11 +98,11 @@ final class Rehearsal implements AutoCloseable {
   }
 
   String lastSaid() {
-    return log.get(log.size() - 1);
+    return log.getLast();
   }
 
   String lastState() {
-    return states.get(states.size() - 1);
+    return states.getLast();
   }
 
   private void note(String election, LifecycleState before, LifecycleState now) {

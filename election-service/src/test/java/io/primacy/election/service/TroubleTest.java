@@ -98,7 +98,7 @@ class TroubleTest {
     for (int works : List.of(50, 50, 50, 70)) {
       time.advance(Duration.ofSeconds(works));
       long died = time.time().nanoTime();
-      activations.get(activations.size() - 1).fail(new IOException("again"));
+      activations.getLast().fail(new IOException("again"));
       assertThat(time.runUntil(this::isActive, SOON)).isTrue();
       seconds.add(Duration.ofNanos(time.time().nanoTime() - died).toSeconds());
     }

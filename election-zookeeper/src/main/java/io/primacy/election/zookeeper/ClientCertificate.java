@@ -76,7 +76,7 @@ final class ClientCertificate {
             .findFirst()
             .map(certificate -> certificate.getNotAfter().toInstant());
       }
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException _) {
       return Optional.empty(); // TlsProbe reports the file when a connection needs it.
     }
   }

@@ -74,7 +74,7 @@ record RoleSurvey(
   CompletableFuture<List<VoterStatus>> run() {
     List<CompletableFuture<Answer>> answers = servers.stream().map(this::queryWithTimeout).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> toVoterStatus(answers.stream().map(CompletableFuture::join).toList()));
+        .thenApply(_ -> toVoterStatus(answers.stream().map(CompletableFuture::join).toList()));
   }
 
   boolean hasMultipleServers() {
@@ -111,7 +111,7 @@ record RoleSurvey(
         () -> {
           try {
             answer.complete(new Answer(name, /* reached= */ true, sendSrvr(server)));
-          } catch (UnknownHostException e) {
+          } catch (UnknownHostException _) {
             answer.complete(new Answer(name, /* reached= */ false, "its name has no address"));
           } catch (IOException | X509Exception | RuntimeException e) {
             answer.complete(new Answer(name, /* reached= */ false, String.valueOf(e.getMessage())));

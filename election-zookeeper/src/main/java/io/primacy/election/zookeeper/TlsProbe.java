@@ -65,9 +65,9 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
       return Optional.empty();
     } catch (SSLException e) {
       return Optional.of(describeFailure(e));
-    } catch (SocketTimeoutException e) {
+    } catch (SocketTimeoutException _) {
       return Optional.empty(); // The server is waiting for a request, or is not responding.
-    } catch (IOException e) {
+    } catch (IOException _) {
       // If the server closes the connection immediately, its TLS alert can be lost.
       return connected
           ? Optional.of("closes TLS connections. It may refuse the " + describeClientCertificate())

@@ -31,7 +31,7 @@ final class ZookeeperThreads {
   private static void awaitQuietly(CountDownLatch latch) {
     try {
       latch.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -152,7 +152,7 @@ final class RolloutTest {
     assertTrue(pod.process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS), pod::text);
     assertEquals(EXIT_AFTER_SIGTERM, pod.process.exitValue(), pod::text);
     List<Long> all = pod.payments();
-    long last = all.get(all.size() - 1);
+    long last = all.getLast();
     assertTrue(
         pods.stream()
             .filter(other -> !other.equals(pod))

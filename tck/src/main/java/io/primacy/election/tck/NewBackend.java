@@ -44,7 +44,7 @@ public final class NewBackend {
     if (args.isEmpty()
         || args.size() > 2
         || !NAME.matcher(args.get(0)).matches()
-        || !PACKAGE.matcher(args.get(args.size() - 1)).matches()) {
+        || !PACKAGE.matcher(args.getLast()).matches()) {
       err.println(
           """
           Creates a Maven project for a new store in the directory election-NAME.
@@ -73,7 +73,7 @@ public final class NewBackend {
               repositories),
           kitLocation,
           project);
-    } catch (FileAlreadyExistsException e) {
+    } catch (FileAlreadyExistsException _) {
       err.println(project + " exists. Delete it, or choose another name.");
       return 1;
     }

@@ -189,7 +189,7 @@ final class TckExtension
     // Waits here rather than in beforeEach, where JUnit would count the wait as test duration.
     try {
       context.getStore(STORE).put(SLOT, currentRun(context).acquireSlot(rule.get()));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return ConditionEvaluationResult.disabled("interrupted while waiting for other rules to end");
     }

@@ -17,7 +17,7 @@ class RedisHarness extends ServersHarness {
   }
 
   private Server primary() {
-    return servers().get(servers().size() - 1);
+    return servers().getLast();
   }
 
   private boolean hasSentinels() {

@@ -101,7 +101,7 @@ final class BrokerPair implements AutoCloseable {
 
   ElectionView.Transition lastTransition() {
     List<ElectionView.Transition> all = election.view().orElseThrow().transitions();
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   /** Asks until the node leads, because it may not be a candidate yet. */

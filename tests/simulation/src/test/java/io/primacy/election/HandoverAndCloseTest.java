@@ -67,7 +67,7 @@ class HandoverAndCloseTest {
     assertEquals(
         List.of("n1", "n2", "n3"),
         view.candidates().stream().map(ElectionView.Candidate::node).toList());
-    ElectionView.Transition last = view.transitions().get(view.transitions().size() - 1);
+    ElectionView.Transition last = view.transitions().getLast();
     assertEquals("handover", last.cause());
     assertEquals(Optional.of("n1"), last.from());
     assertTrue(last.gapMillis().isPresent());

@@ -115,7 +115,7 @@ class ScaleTest {
               });
       synchronized (leaders) {
         assertEquals(versions.stream().sorted().distinct().toList(), versions);
-        assertEquals(Optional.empty(), leaders.get(leaders.size() - 1));
+        assertEquals(Optional.empty(), leaders.getLast());
       }
       assertEquals(Optional.empty(), cluster.store.find(new RecordKey("sessions", "watching")));
       assertEquals(SessionView.State.NONE, observer.session().state());

@@ -68,7 +68,7 @@ public class Transfers {
       try {
         bank.fenced();
         return;
-      } catch (NotLeadingException e) {
+      } catch (NotLeadingException _) {
         Thread.sleep(100);
       }
     }

@@ -167,7 +167,7 @@ final class CheckedNodes implements AutoCloseable {
   }
 
   long lastToken() {
-    return tokens.get(tokens.size() - 1);
+    return tokens.getLast();
   }
 
   /** Lets two leases pass, in which no leadership may begin. */

@@ -217,7 +217,7 @@ public final class KubernetesServer {
           || request("GET", NAMESPACE, "").statusCode() != 200) {
         return false;
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
     if (!hasRights) {

@@ -106,7 +106,7 @@ public final class NamespaceNetwork implements AutoCloseable {
       return ended && ip.exitValue() == 0 ? "" : said.strip() + " (exit code not 0)";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return "interrupted";
     }

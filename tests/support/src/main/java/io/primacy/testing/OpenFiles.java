@@ -51,7 +51,7 @@ public final class OpenFiles {
       for (Path descriptor : descriptors) {
         try {
           files.put(String.valueOf(descriptor.getFileName()), Files.readSymbolicLink(descriptor));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
           // Another thread has closed it.
         }
       }

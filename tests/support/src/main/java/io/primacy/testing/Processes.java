@@ -75,7 +75,7 @@ public final class Processes {
             () -> {
               try {
                 System.in.transferTo(OutputStream.nullOutputStream());
-              } catch (IOException e) {
+              } catch (IOException _) {
                 // A broken pipe means the same.
               }
               Runtime.getRuntime().halt(exitCode);

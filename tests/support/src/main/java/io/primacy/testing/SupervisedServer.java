@@ -88,7 +88,7 @@ public final class SupervisedServer implements AutoCloseable {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -109,7 +109,7 @@ public final class SupervisedServer implements AutoCloseable {
           .pollInterval(Duration.ofMillis(20))
           .failFast(() -> !supervisor.isAlive())
           .until(done::getAsBoolean);
-    } catch (ConditionTimeoutException | TerminalFailureException e) {
+    } catch (ConditionTimeoutException | TerminalFailureException _) {
       close();
       throw new IllegalStateException(
           "The database server does not start or stop; see " + log, refusal);

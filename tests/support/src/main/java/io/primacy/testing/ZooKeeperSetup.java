@@ -53,7 +53,7 @@ public final class ZooKeeperSetup {
       socket.setSoTimeout(REPLY_MILLIS);
       socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

@@ -71,7 +71,7 @@ class MysqlMigrationTest {
   }
 
   private void awaitBegin(int release) throws InterruptedException {
-    await().until(() -> !work.isEmpty() && work.get(work.size() - 1).equals("+" + release));
+    await().until(() -> !work.isEmpty() && work.getLast().equals("+" + release));
   }
 
   /** An instance of a release of the application, which works while it has what it needs. */

@@ -45,7 +45,7 @@ public abstract class FailingVoters {
     try {
       LocalVoters.read(client, "x");
       return false;
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       return true;
     }
   }
@@ -53,7 +53,7 @@ public abstract class FailingVoters {
   protected static long version(ElectionBackend client) {
     try {
       return LocalVoters.read(client, "x").map(StoredRecord::version).orElse(0L);
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       return 0;
     }
   }

@@ -56,7 +56,7 @@ final class ContenderCalls {
       try {
         result.accept(succeeded);
         return;
-      } catch (OutOfMemoryError e) {
+      } catch (OutOfMemoryError _) {
         Threads.pauseForMemory();
       }
     }
@@ -117,7 +117,7 @@ final class ContenderCalls {
     try {
       leadership.setStartError(FailureText.of(thrown));
       // A lack of memory can leave a class uninitialized, which later causes a LinkageError.
-    } catch (OutOfMemoryError | LinkageError e) {
+    } catch (OutOfMemoryError | LinkageError _) {
       leadership.setStartError(OUT_OF_MEMORY_ERROR);
     }
   }
@@ -139,7 +139,7 @@ final class ContenderCalls {
     try {
       String warning = "The contender threw from " + method + " of " + leadership + consequence;
       log.write(() -> Serial.warn(warning, thrown));
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       Serial.warn("The contender threw", thrown);
     }
   }

@@ -122,7 +122,7 @@ public final class ElectionList {
         }
       }
       return Collections.unmodifiableSet(names);
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return Set.of();
     }
   }

@@ -74,7 +74,7 @@ final class FirstCampaign {
     Self self = rules.self().orElseThrow();
     boolean claims = write.content().namesAsLeader(self.node(), self.incarnation());
     Optional<Decision.Wait> wait =
-        local.filter(any -> !claims).flatMap(own -> waitInsteadOf(write, state, rules, own));
+        local.filter(_ -> !claims).flatMap(own -> waitInsteadOf(write, state, rules, own));
     isOver = wait.isEmpty() && write.content().candidate(self.node()).isPresent();
     return wait.isPresent() ? wait.get() : write;
   }

@@ -155,8 +155,8 @@ final class NoteKeeper {
         heldUpBy,
         succeeded,
         /* alwaysPublishes= */ alwaysPublishes || isStartSlow(now) || heldUpBy.isPresent(),
-        coolDown.filter(any -> backOff.remainingNanos(now) > 0),
-        /* policy= */ candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
+        coolDown.filter(_ -> backOff.remainingNanos(now) > 0),
+        /* policy= */ candidacy.filter(_ -> alwaysPublishes).map(Candidacy::failback),
         failures.failure(),
         failures.failedEpoch());
   }

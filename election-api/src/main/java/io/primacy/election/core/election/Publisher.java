@@ -78,7 +78,7 @@ public final class Publisher {
         if (granted.isHeld()) {
           return granted;
         }
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         throw new TimeoutException(
             "This node does not lead '"
                 + name

@@ -54,7 +54,7 @@ public final class LockInspection {
   private static <T> CompletableFuture<List<T>> allAsList(Stream<CompletionStage<T>> stages) {
     List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .handle((done, failure) -> results(futures));
+        .handle((_, _) -> results(futures));
   }
 
   /**
@@ -89,7 +89,7 @@ public final class LockInspection {
         nodes.stream().collect(Collectors.toMap(NodeView::node, Function.identity()));
     Map<String, List<LockSetView.Claim>> queues = new TreeMap<>();
     for (Claim claim : claims) {
-      queues.computeIfAbsent(claim.key(), key -> new ArrayList<>()).add(view(claim, sessions));
+      queues.computeIfAbsent(claim.key(), _ -> new ArrayList<>()).add(view(claim, sessions));
     }
     List<LockSetView.Key> keys = new ArrayList<>();
     queues.forEach((key, queue) ->

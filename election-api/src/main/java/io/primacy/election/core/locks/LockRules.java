@@ -165,7 +165,7 @@ record LockRules(
     Map<Long, Set<Holder>> ahead = new HashMap<>();
     Map<Long, QueuePosition> positions = new HashMap<>();
     for (Claim claim : claims) {
-      List<Holder> queue = queues.computeIfAbsent(claim.key(), key -> new ArrayList<>(1));
+      List<Holder> queue = queues.computeIfAbsent(claim.key(), _ -> new ArrayList<>(1));
       if (isOwn(claim)) {
         Set<Holder> holders = ahead.computeIfAbsent(claim.request(), request -> new HashSet<>());
         holders.addAll(queue);

@@ -93,7 +93,7 @@ final class LockSet implements Locks {
         lock.ifPresent(HeldLock::close);
       }
     });
-    result.whenComplete((lock, failure) -> {
+    result.whenComplete((lock, _) -> {
       if (!answer.isDone()) {
         scope.context().loop().execute(request::cancelIfWaiting);
       }
@@ -162,7 +162,7 @@ final class LockSet implements Locks {
   }
 
   LockBucket bucket(int number) {
-    return buckets.computeIfAbsent(number, key -> new LockBucket(name, number, scope, turns));
+    return buckets.computeIfAbsent(number, _ -> new LockBucket(name, number, scope, turns));
   }
 
   /** Removes a request that has ended and has no claims left. */

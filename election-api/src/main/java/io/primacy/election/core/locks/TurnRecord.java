@@ -48,7 +48,7 @@ record TurnRecord(long bucket, long micros) {
         }
       }
       return NO_REQUEST;
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return NO_REQUEST;
     }
   }

@@ -74,7 +74,7 @@ public final class Serial implements Executor {
     try {
       executor.execute(runNextTask);
       return true;
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | Error _) {
       return false;
     }
   }
@@ -100,7 +100,7 @@ public final class Serial implements Executor {
         boolean nested = IN_USER_CODE.get();
         IN_USER_CODE.set(true);
         return nested;
-      } catch (OutOfMemoryError e) {
+      } catch (OutOfMemoryError _) {
         Threads.pauseForMemory();
       }
     }

@@ -104,7 +104,7 @@ final class Call {
   private void startTimer() {
     Duration remaining = Duration.ofNanos(Math.max(0, deadlineNanos - limit.time.nanoTime()));
     Registration timer = limit.loop.schedule(remaining, () -> fail(timeout()));
-    outcome.whenComplete((result, failure) -> timer.close());
+    outcome.whenComplete((_, _) -> timer.close());
   }
 
   private BackendException timeout() {

@@ -129,9 +129,9 @@ public final class Mover {
         .thenCompose(stage ->
             switch (stage) {
               case PAIRED ->
-                  leaveOldStore(request).thenCompose(done -> runSteps(request, stepsLeft - 1));
+                  leaveOldStore(request).thenCompose(_ -> runSteps(request, stepsLeft - 1));
               case UNDER_WAY ->
-                  moveAll(request.progress).thenCompose(done -> runSteps(request, stepsLeft - 1));
+                  moveAll(request.progress).thenCompose(_ -> runSteps(request, stepsLeft - 1));
               case ARRIVED -> markOldStoreLeft(request);
               default -> failedFuture(stores.refusal(stage));
             });
@@ -393,7 +393,7 @@ public final class Mover {
     List<CompletableFuture<KeyList>> lists =
         KeyList.ALL.stream().map(list -> withRetries(call -> readList.apply(call, list))).toList();
     return CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> {
+        .thenApply(_ -> {
           Set<RecordKey> keys = new LinkedHashSet<>();
           for (CompletableFuture<KeyList> list : lists) {
             list.join().keys().forEach(text -> RawStore.parseKey(text).ifPresent(keys::add));

@@ -59,7 +59,7 @@ final class RecordWalk {
       visit
           .apply(key)
           .thenAcceptAsync(record -> onVisited(key, record), loop)
-          .whenComplete((done, failure) -> {
+          .whenComplete((_, failure) -> {
             if (failure != null) {
               result.completeExceptionally(failure);
             }

@@ -58,7 +58,7 @@ final class References {
     try {
       return Line.decode(content).stream()
           .flatMap(line -> Stream.ofNullable(line.values().get(name)));
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return Stream.empty();
     }
   }

@@ -21,7 +21,7 @@ final class SingleFlight {
     if (running == candidate) {
       Call.DONE
           .thenCompose(ready -> work.get())
-          .whenComplete((result, failure) -> {
+          .whenComplete((_, failure) -> {
             if (failure == null) {
               candidate.complete(null);
             } else {

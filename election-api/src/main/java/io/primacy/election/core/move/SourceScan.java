@@ -43,7 +43,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
   private static Optional<SessionRecord> session(StoredRecord record) {
     try {
       return Optional.of(SessionRecord.decode(record.value()));
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return Optional.empty();
     }
   }

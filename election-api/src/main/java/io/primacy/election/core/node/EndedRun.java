@@ -79,7 +79,7 @@ final class EndedRun {
                 + voterDirectories
                 + ", because the disk is not responding");
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (OutOfMemoryError noThread) {
       warn("Cannot write " + FILE_NAME + ", because no thread can be created");
@@ -108,7 +108,7 @@ final class EndedRun {
         } else {
           warn("Ignoring " + file + ", which names no node and run. Delete it");
         }
-      } catch (NoSuchFileException e) {
+      } catch (NoSuchFileException _) {
         // There is no file if the earlier processes closed their sessions, or crashed.
       } catch (IOException e) {
         warn("Ignoring " + file + ", which cannot be read: " + e + ". Delete it");
@@ -125,7 +125,7 @@ final class EndedRun {
           endedRunId,
           context,
           outcome -> {},
-          failure ->
+          _ ->
               context.loop().schedule(retryDelay, () -> closeSession(node, endedRunId, isClosing)));
     }
   }

@@ -63,7 +63,7 @@ final class NodeCalls {
   @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only if identical.
   private void submit(CompletableFuture<?> result, Runnable task) {
     pending.add(result);
-    result.whenComplete((value, error) -> pending.remove(result));
+    result.whenComplete((_, error) -> pending.remove(result));
     context.loop().execute(task);
     // If the node has already ended, the loop has dropped the task, so the call is failed here. If
     // it ends after these checks, the thread that ends it fails all calls, including this one.

@@ -66,7 +66,7 @@ final class NodeFailure {
     }
     try {
       LOG.log(Level.ERROR, message, failure);
-    } catch (RuntimeException | LinkageError e) {
+    } catch (RuntimeException | LinkageError _) {
       // Rethrowing would repeat this method for ever, because a logger class that ran out of memory
       // during its initialization stays broken.
     }

@@ -58,7 +58,7 @@ final class PatientClose {
         runId,
         context,
         outcome -> onClosed.run(),
-        failure ->
+        _ ->
             context
                 .loop()
                 .schedule(

@@ -430,7 +430,7 @@ public record ElectionRecord(
    * because only its session can prove that it is gone.
    */
   public ElectionRecord retired(Actor by) {
-    return withoutCandidates(any -> true).withNotes(notes.withRetirement(epoch, Optional.of(by)));
+    return withoutCandidates(_ -> true).withNotes(notes.withRetirement(epoch, Optional.of(by)));
   }
 
   /** Returns whether the election has ever had a candidate. */

@@ -91,7 +91,7 @@ public final class ElectionText {
               .computeIfAbsent(actor(new LineReader(line)), by -> new HashSet<>())
               .addAll(certificates);
         }
-      } catch (UnreadableRecordException e) {
+      } catch (UnreadableRecordException _) {
         // Skip the line, because it cannot belong to a readable record.
       }
     });

@@ -138,7 +138,7 @@ public final class FailureNotes {
               values.has("until")
                   ? OptionalLong.of(values.number("until"))
                   : OptionalLong.empty()));
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return Optional.empty();
     }
   }

@@ -142,7 +142,7 @@ public record Line(String word, Map<String, String> values) {
   private static String decodeUtf8(byte[] bytes) throws UnreadableRecordException {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw new UnreadableRecordException("it is not UTF-8 text");
     }
   }

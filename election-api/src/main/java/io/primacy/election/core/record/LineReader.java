@@ -130,7 +130,7 @@ public final class LineReader {
       if (number >= min && number <= max) {
         return number;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       // Fall through to the exception below.
     }
     throw invalidValue(key, reason);

@@ -125,7 +125,7 @@ public record Notes(List<Line> lines) {
           new Failback(
               Duration.ofMillis(values.millis("hold-off", 0, Line.MAX_MILLIS)),
               (int) Math.min(Failback.MOST_MOVES, values.count("moves-per-hour"))));
-    } catch (UnreadableRecordException | ConfigurationException e) {
+    } catch (UnreadableRecordException | ConfigurationException _) {
       return Optional.empty();
     }
   }
@@ -272,7 +272,7 @@ public record Notes(List<Line> lines) {
     try {
       return Optional.of(
           new CoolDown(hasValue(line, "cause", FAILURE), new LineReader(line).number("until")));
-    } catch (UnreadableRecordException e) {
+    } catch (UnreadableRecordException _) {
       return Optional.empty();
     }
   }
@@ -283,7 +283,7 @@ public record Notes(List<Line> lines) {
       return values.has("by")
           ? Optional.of(new Actor(values.get("by"), values.get("reason")))
           : Optional.empty();
-    } catch (UnreadableRecordException | IllegalArgumentException e) {
+    } catch (UnreadableRecordException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -21,7 +21,7 @@ public record RecordFormat<T>(
     default Optional<T> tryDecode(byte[] bytes) {
       try {
         return Optional.of(decode(bytes));
-      } catch (UnreadableRecordException e) {
+      } catch (UnreadableRecordException _) {
         return Optional.empty();
       }
     }

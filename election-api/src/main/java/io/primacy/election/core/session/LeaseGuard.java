@@ -98,7 +98,7 @@ public final class LeaseGuard {
         try {
           step.run();
           return;
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
           Threads.pauseForMemory();
         }
       }

@@ -60,7 +60,7 @@ public final class GroupInspection {
   public static Set<String> shardsIn(byte[] plan) {
     try {
       return Collections.unmodifiableSet(new TreeSet<>(Plan.decode(plan).places().keySet()));
-    } catch (Plan.UnreadablePlanException e) {
+    } catch (Plan.UnreadablePlanException _) {
       return Set.of();
     }
   }
@@ -70,7 +70,7 @@ public final class GroupInspection {
     Map<String, CompletableFuture<T>> reads = new TreeMap<>();
     names.forEach(name -> reads.put(name, read.apply(name).toCompletableFuture()));
     return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> {
+        .thenApply(_ -> {
           Map<String, T> results = new TreeMap<>();
           reads.forEach((name, result) -> results.put(name, result.join()));
           return results;

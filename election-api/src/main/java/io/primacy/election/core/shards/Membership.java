@@ -80,7 +80,7 @@ final class Membership {
     CompletionStage<Void> recorded =
         campaign(election, Candidacy.plain().withAttributes(attributes), planner);
     refused = recorded.toCompletableFuture().isCompletedExceptionally();
-    recorded.whenComplete((done, failure) -> {
+    recorded.whenComplete((_, failure) -> {
       if (failure == null) {
         joined.complete(null);
       } else {

@@ -149,7 +149,7 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> unkno
       if (value >= 0) {
         return value;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       // Falls through to the exception below, which quotes the text.
     }
     throw new UnreadablePlanException("'" + text + "' is not a number from 0");

@@ -39,7 +39,7 @@ final class DirectoryLock implements AutoCloseable {
       throws IOException {
     try {
       Files.createFile(file, attributes);
-    } catch (FileAlreadyExistsException e) {
+    } catch (FileAlreadyExistsException _) {
       // The file remains when a voter stops.
     }
     Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
@@ -50,7 +50,7 @@ final class DirectoryLock implements AutoCloseable {
       if (channel.tryLock() != null) {
         return Optional.of(new DirectoryLock(fileKey, channel));
       }
-    } catch (OverlappingFileLockException e) {
+    } catch (OverlappingFileLockException _) {
       SPARES.put(fileKey, channel);
       return Optional.empty();
     } catch (IOException e) {
@@ -75,7 +75,7 @@ final class DirectoryLock implements AutoCloseable {
   private static void closeQuietly(FileChannel file) {
     try {
       file.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The lock is released when the process exits, at the latest.
     }
   }

@@ -121,7 +121,7 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
     public List<InetAddress> resolve(String host) {
       try {
         return List.of(InetAddress.getAllByName(host));
-      } catch (UnknownHostException e) {
+      } catch (UnknownHostException _) {
         return List.of();
       }
     }

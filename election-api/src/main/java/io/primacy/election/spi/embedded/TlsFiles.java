@@ -1,10 +1,10 @@
 package io.primacy.election.spi.embedded;
 
 import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.ShortFile;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
-import io.primacy.election.internal.ShortFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.System.Logger;

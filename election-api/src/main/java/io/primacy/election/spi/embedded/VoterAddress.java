@@ -47,7 +47,7 @@ public record VoterAddress(String id, String host, int port) {
     int port;
     try {
       port = Integer.parseInt(address.substring(colon + 1).strip());
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       port = 0;
     }
     if (!HOST.matcher(host).matches() || port <= 0 || port > MAX_PORT) {

@@ -187,7 +187,7 @@ public final class ApplicationDataSource {
           if (getter.trySetAccessible() && invoke(getter, source) instanceof Properties found) {
             return found;
           }
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException _) {
           break; // In this version of DBCP, the options must be in the URL.
         }
       }
@@ -319,7 +319,7 @@ public final class ApplicationDataSource {
             if (field.get(outer) instanceof DataSource value) {
               found.add(value);
             }
-          } catch (IllegalAccessException e) {
+          } catch (IllegalAccessException _) {
             // Treated as if the field did not exist.
           }
         }
@@ -385,7 +385,7 @@ public final class ApplicationDataSource {
       return !known.isInstance(outer) && outer.unwrap(known) instanceof DataSource found
           ? found
           : null;
-    } catch (ClassNotFoundException | LinkageError | SQLException | RuntimeException e) {
+    } catch (ClassNotFoundException | LinkageError | SQLException | RuntimeException _) {
       return null; // The data source wraps something else.
     }
   }
@@ -420,7 +420,7 @@ public final class ApplicationDataSource {
   private static @Nullable Object invoke(Method method, Object owner, Object... arguments) {
     try {
       return method.invoke(owner, arguments);
-    } catch (IllegalAccessException e) {
+    } catch (IllegalAccessException _) {
       return null; // Treated as if the method did not exist.
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof UnsupportedOperationException) {
@@ -436,7 +436,7 @@ public final class ApplicationDataSource {
       Method method = owner.getClass().getMethod(name, parameters);
       // The method can be public although the application's class is not.
       return method.trySetAccessible() ? method : null;
-    } catch (NoSuchMethodException e) {
+    } catch (NoSuchMethodException _) {
       return null; // This pool has no getter with that name.
     }
   }

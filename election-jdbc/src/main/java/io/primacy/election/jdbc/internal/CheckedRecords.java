@@ -119,7 +119,7 @@ final class CheckedRecords implements RecordConnection {
   @Override
   public Map<String, Long> write(Collection<Write> writes) {
     return write(
-        writes, writes.stream().collect(Collectors.toMap(Write::path, any -> WritePurpose.OTHER)));
+        writes, writes.stream().collect(Collectors.toMap(Write::path, _ -> WritePurpose.OTHER)));
   }
 
   @Override

@@ -111,7 +111,7 @@ final class Inspector {
         new Findings(
             primary.title(),
             cause,
-            Optional.of(progress.value()).filter(value -> hasProgress),
+            Optional.of(progress.value()).filter(_ -> hasProgress),
             servers,
             // Avoids Map.copyOf, which takes quadratic time for numbered names, whose hash codes
             // are adjacent.

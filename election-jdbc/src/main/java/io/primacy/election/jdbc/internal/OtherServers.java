@@ -52,7 +52,7 @@ final class OtherServers {
     Map<String, JdbcLogin> others = listed.get();
     others.remove(self.address());
     others.forEach(
-        (address, login) -> pendingQueries.computeIfAbsent(address, key -> queryIdentity(login)));
+        (address, login) -> pendingQueries.computeIfAbsent(address, _ -> queryIdentity(login)));
     List<CompletableFuture<?>> awaited = new ArrayList<>();
     others.keySet().stream()
         .filter(address -> !answers.containsKey(address))

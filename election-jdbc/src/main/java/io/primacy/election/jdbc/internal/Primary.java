@@ -1,9 +1,9 @@
 package io.primacy.election.jdbc.internal;
 
+import io.primacy.election.internal.JvmProxy;
 import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.jdbc.internal.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
-import io.primacy.election.internal.JvmProxy;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;

@@ -1,7 +1,6 @@
 package io.primacy.election.kubernetes.internal;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
 
 /** Parses IP addresses without a DNS lookup. */

@@ -92,7 +92,7 @@ public final class KubernetesThreads implements Executor {
     Thread thread = Thread.currentThread();
     try {
       thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
-    } catch (RuntimeException | Error ignored) {
+    } catch (RuntimeException | Error _) {
       // Like the JVM, ignore a failure of the handler: there is nowhere left to report it.
     }
   }

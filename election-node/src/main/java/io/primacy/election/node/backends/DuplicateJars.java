@@ -46,7 +46,7 @@ final class DuplicateJars {
       boolean sharesName = names.indexOf(name) != names.lastIndexOf(name);
       if (sharesName || withProviders.contains(jar)) {
         for (String type : types(jar, sharesName)) {
-          jarsByType.computeIfAbsent(type, any -> new LinkedHashSet<>()).add(jar);
+          jarsByType.computeIfAbsent(type, _ -> new LinkedHashSet<>()).add(jar);
         }
       }
     }

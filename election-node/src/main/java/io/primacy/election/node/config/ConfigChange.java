@@ -101,7 +101,12 @@ public record ConfigChange(
     return switch (value) {
       case Duration duration -> duration.toMillis() + "ms";
       case Failback failback when !failback.isWanted() -> "never";
-      case Failback failback -> "{hold-off=" + format(failback.holdOff()) + ", moves-per-hour=" + failback.movesPerHour() + "}";
+      case Failback failback ->
+          "{hold-off="
+              + format(failback.holdOff())
+              + ", moves-per-hour="
+              + failback.movesPerHour()
+              + "}";
       case WhenStuck policy -> policy.name().toLowerCase(Locale.ROOT);
       default -> value.toString();
     };

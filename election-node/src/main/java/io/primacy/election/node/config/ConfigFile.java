@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.ValueChecks;
 import io.primacy.election.service.internal.config.MisplacedKeys;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Source;
 import io.primacy.election.service.internal.config.Value;
-import io.primacy.election.internal.Excerpt;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;

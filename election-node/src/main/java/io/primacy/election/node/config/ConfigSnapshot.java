@@ -1,8 +1,8 @@
 package io.primacy.election.node.config;
 
+import io.primacy.election.internal.Secrets;
 import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.internal.Secrets;
 import io.primacy.election.spi.Setting;
 import java.nio.file.Path;
 import java.util.HashSet;

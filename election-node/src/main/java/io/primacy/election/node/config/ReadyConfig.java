@@ -63,7 +63,7 @@ public record ReadyConfig(
       if (address.getHost() != null && Set.of("http", "https").contains(scheme)) {
         return address;
       }
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       // Fall through: the setting's own error shows the expected format.
     }
     throw new IllegalArgumentException();

@@ -59,7 +59,7 @@ final class OutputQueue<T> {
           TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -69,7 +69,7 @@ final class OutputQueue<T> {
       while (true) {
         output.accept(next());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -77,7 +77,7 @@ final class AliveChecks {
   private static int get(URI url, Duration timeout) throws IOException {
     HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
     try {
-      int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, timeout.toMillis()));
+      int millis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
       request.setConnectTimeout(millis);
       request.setReadTimeout(millis);
       request.setInstanceFollowRedirects(false);

@@ -139,7 +139,7 @@ final class ControlGroup extends ProcessGroup {
           .filter(unseen::contains)
           .map(Long::valueOf)
           .findFirst();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty(); // The group was removed, so it was empty.
     }
   }
@@ -161,7 +161,7 @@ final class ControlGroup extends ProcessGroup {
       } finally {
         subgroups.forEach(subgroup -> forEachMember(subgroup, action));
       }
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       // The group was removed, so it was empty.
     } catch (IOException | UncheckedIOException e) {
       LOG.log(Level.WARNING, "Cannot list the processes in " + group, e);
@@ -183,7 +183,7 @@ final class ControlGroup extends ProcessGroup {
       }
       // Linux has cgroup.kill only since 5.14.
       forEachMember(directory, ProcessHandle::destroyForcibly);
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       // The group was removed, so it was empty.
     } catch (IOException e) {
       LOG.log(Level.WARNING, "The processes in " + directory + " cannot be killed now", e);
@@ -199,9 +199,9 @@ final class ControlGroup extends ProcessGroup {
   public boolean isEmpty() {
     try {
       return Files.readAllLines(directory.resolve("cgroup.events")).contains("populated 0");
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // The state is unknown, for example because too many files are open.
     }
   }
@@ -210,7 +210,7 @@ final class ControlGroup extends ProcessGroup {
   public void remove() {
     try {
       Files.deleteIfExists(directory);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The group stays, because it still has processes or subgroups.
     }
   }

@@ -25,7 +25,7 @@ final class LiveThread {
     }
     try (Stream<Path> threads = Files.list(process.resolve("task"))) {
       return threads.anyMatch(thread -> !isZombie(thread));
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException _) {
       return true; // It has just ended, or too many files are open.
     }
   }
@@ -35,7 +35,7 @@ final class LiveThread {
       // The state follows the name, which is in parentheses and can contain any bytes.
       String stat = Files.readString(directory.resolve("stat"), ISO_8859_1);
       return stat.startsWith(") Z", stat.lastIndexOf(')'));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -32,7 +32,7 @@ record ProcessStat(long startTicks, boolean isExiting) {
           new ProcessStat(
               Long.parseLong(fields[START_TIME]),
               (Long.parseLong(fields[FLAGS]) & PF_EXITING) != 0));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -57,7 +57,7 @@ final class ProgramOutput {
       for (Thread reader : readers) {
         reader.join(DRAIN_TIMEOUT.toMillis());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -80,7 +80,7 @@ final class ProgramOutput {
           search(buffer, length, line);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The program has ended.
     }
   }

@@ -99,7 +99,7 @@ final class ProgramTree {
     String pids;
     try {
       pids = Files.readString(file, ISO_8859_1).strip();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Stream.empty(); // The node has ended, or this kernel was built without the file.
     }
     if (pids.isEmpty() || isBystandersParent(parent, Set.of())) {
@@ -134,7 +134,7 @@ final class ProgramTree {
       String environment =
           Files.readString(ProcessGroup.PROC.resolve(process.pid() + "/environ"), ISO_8859_1);
       return ("\0" + environment).contains("\0" + helperVariable + "\0");
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // The process has ended, or belongs to another user.
     }
   }

@@ -71,7 +71,7 @@ final class ReadyCheck {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -86,7 +86,7 @@ final class ReadyCheck {
       } finally {
         connection.disconnect();
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

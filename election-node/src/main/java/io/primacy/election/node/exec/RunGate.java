@@ -104,7 +104,7 @@ final class RunGate {
           giveUpIfTimedOut(elections.session());
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -127,7 +127,7 @@ final class RunGate {
         .node(leader.node())
         .thenApply(session ->
             Optional.of(session)
-                .filter(any -> session.open() && session.incarnation() == leader.incarnation()));
+                .filter(_ -> session.open() && session.incarnation() == leader.incarnation()));
   }
 
   private synchronized void observe(ElectionView view, Optional<NodeView> leader) {

@@ -74,7 +74,7 @@ final class ScannedGroup extends ProcessGroup {
         TimeUnit.NANOSECONDS.timedWait(this, SCAN_INTERVAL_NANOS);
         scan();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       searching = false;

@@ -1,7 +1,6 @@
 package io.primacy.election.node.exec;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -27,11 +26,10 @@ final class Sigterm {
    */
   void sendToMain(Process main) {
     try {
-      if (!main.toHandle().destroy()
-          && !main.waitFor(EXIT_GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!main.toHandle().destroy() && !main.waitFor(EXIT_GRACE_PERIOD)) {
         warn(main.pid());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

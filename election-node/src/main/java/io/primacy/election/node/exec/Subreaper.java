@@ -106,7 +106,7 @@ final class Subreaper implements AutoCloseable {
         List<Integer> zombies = zombies();
         Thread.sleep(GRACE_PERIOD);
         zombies.forEach(this::reap);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         return;
       } catch (RuntimeException | Error e) { // A lack of memory or descriptors may be temporary.
         if (!hasWarned) {

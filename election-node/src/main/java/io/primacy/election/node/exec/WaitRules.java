@@ -103,7 +103,7 @@ record WaitRules(String election, OnceOptions options) {
     int code =
         options
             .conflictCode()
-            .filter(any -> holder.isPresent() && !options.noWait())
+            .filter(_ -> holder.isPresent() && !options.noWait())
             .orElse(ExitCode.TIMED_OUT);
     String state =
         holder

@@ -1,8 +1,8 @@
 package io.primacy.election.node.http;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.internal.Excerpt;
+import io.primacy.election.node.config.HttpConfig;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -148,7 +148,7 @@ final class EndpointServer implements AutoCloseable {
       } catch (BindException taken) {
         return reason.equals(taken.getMessage());
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // The caller falls back to a general message that quotes the reason.
     }
   }

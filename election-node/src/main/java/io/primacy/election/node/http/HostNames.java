@@ -39,7 +39,7 @@ final class HostNames {
       known.add(normalize(machine.getHostName()));
       known.add(normalize(machine.getCanonicalHostName()));
       names = Set.copyOf(known);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       // The machine's name does not resolve, so no browser can use it.
     }
   }

@@ -178,7 +178,7 @@ final class Catalog {
    */
   private Optional<StoreContents> contents() {
     if (contents.isEmpty()) {
-      contents = readListing().exceptionally(failure -> Optional.empty()).join();
+      contents = readListing().exceptionally(_ -> Optional.empty()).join();
     }
     return contents;
   }
@@ -247,7 +247,7 @@ final class Catalog {
     try {
       return unlistedPlans().values().stream()
           .anyMatch(plan -> plan.group().equals(election) || plan.contains(election));
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       return false; // A mistyped name is reported as such even while the store is down.
     }
   }

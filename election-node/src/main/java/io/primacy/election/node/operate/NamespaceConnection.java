@@ -213,7 +213,7 @@ final class NamespaceConnection implements AutoCloseable {
     long startNanos = System.nanoTime();
     try {
       return hasSession(config().node());
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       // Replace the original message, which is about a session record, which a witness does not
       // have.
       Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -313,7 +313,7 @@ final class NamespaceConnection implements AutoCloseable {
   boolean hasSession(String name) {
     try {
       return session(name).exists();
-    } catch (DamagedRecordException e) {
+    } catch (DamagedRecordException _) {
       return true;
     }
   }
@@ -380,7 +380,7 @@ final class NamespaceConnection implements AutoCloseable {
   private <T> T awaitHandover(
       String election, CompletionStage<T> stage, Consumer<ElectionSnapshot> onPoll) {
     Timing timing = config().timing();
-    CompletableFuture<Boolean> done = stage.toCompletableFuture().handle((result, failure) -> true);
+    CompletableFuture<Boolean> done = stage.toCompletableFuture().handle((_, _) -> true);
     Snapshots snapshots = snapshots();
     long startNanos = System.nanoTime();
     while (!await(
@@ -454,7 +454,7 @@ final class NamespaceConnection implements AutoCloseable {
   private <T> T await(String action, Duration timeout, CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       throw new CommandException(ExitCode.UNAVAILABLE, timeoutMessage(action, timeout));
     } catch (ExecutionException e) {
       if (e.getCause() instanceof TimeoutException oneRead) {
@@ -469,7 +469,7 @@ final class NamespaceConnection implements AutoCloseable {
         throw new CommandException(ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()));
       }
       throw new IllegalStateException("failed in an unexpected way", e.getCause());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CommandException(
           ExitCode.UNAVAILABLE, "Stopped while waiting for the store to " + action + ".");
@@ -482,7 +482,7 @@ final class NamespaceConnection implements AutoCloseable {
     Optional<String> reason;
     try {
       reason = StoreProbe.whyUnavailable(config(), catalog.electionsKnownSoFar());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       reason = Optional.of("the command was interrupted.");
     }

@@ -41,9 +41,7 @@ final class PendingFailback {
   private static String reason(ElectionSnapshot election, Candidate better, String leader) {
     boolean hasFailed = election.failure(better).filter(WorkFailure::delaysFailback).isPresent();
     if (election.details().failback().isEmpty()) {
-      return ". Only the leader's failback setting counts, and "
-          + leader
-          + " does not publish it";
+      return ". Only the leader's failback setting counts, and " + leader + " does not publish it";
     }
     LeadersFailback failback = election.details().failback().get();
     if (!failback.policy().isWanted()) {

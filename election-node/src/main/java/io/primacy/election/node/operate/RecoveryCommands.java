@@ -321,7 +321,7 @@ public final class RecoveryCommands {
       try {
         Files.write(
             target, stored.value(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-      } catch (FileAlreadyExistsException e) {
+      } catch (FileAlreadyExistsException _) {
         if (!hasContent(target, stored.value())) {
           throw cannotSave(target, "the file exists and has other content");
         }

@@ -50,7 +50,7 @@ public final class RetireCommand implements Callable<Integer> {
       found
           .view()
           .leader()
-          .filter(any -> found.isLed())
+          .filter(_ -> found.isLed())
           .ifPresent(leader -> alive.add(leader.node()));
       if (!alive.isEmpty()) {
         throw new CommandException(

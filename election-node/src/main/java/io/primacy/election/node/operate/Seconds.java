@@ -24,7 +24,7 @@ public final class Seconds implements ITypeConverter<Integer> {
           text.matches("[+-]?\\d+")
               ? Duration.ofSeconds(Integer.parseInt(text))
               : Setting.duration("length", "a duration").parse(text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

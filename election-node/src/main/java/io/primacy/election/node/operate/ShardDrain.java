@@ -90,7 +90,7 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
     for (ShardGroupSnapshot group : snapshot.shardGroups()) {
       for (Candidate member : group.availableMembers()) {
         ShardMembers.failedChecks(member)
-            .filter(any -> group.countOwnedBy(member.node()) > 0)
+            .filter(_ -> group.countOwnedBy(member.node()) > 0)
             .ifPresent(reason ->
                 warnings.add(
                     "%s runs shards of %s although its health check fails: %s"

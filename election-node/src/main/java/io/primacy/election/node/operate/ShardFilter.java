@@ -113,6 +113,6 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
     Map<String, T> found = new ConcurrentHashMap<>();
     return SnapshotReader.readInBatches(
             calls, Snapshots.MAX_CONCURRENT_READS, action, names, read, found::put, damaged -> {})
-        .thenApply(done -> found);
+        .thenApply(_ -> found);
   }
 }

@@ -95,7 +95,7 @@ final class Snapshots {
   Optional<ElectionSnapshot> electionIfPossible(String name) {
     try {
       return Optional.of(election(name));
-    } catch (CommandException | DamagedRecordException e) {
+    } catch (CommandException | DamagedRecordException _) {
       return Optional.empty();
     }
   }

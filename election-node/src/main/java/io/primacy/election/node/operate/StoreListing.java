@@ -83,7 +83,7 @@ final class StoreListing implements AutoCloseable {
     String newNamespace = config.store().namespace();
     return list(oldStore.get(), oldNamespace)
         .thenCombine(
-            paths.exceptionally(failure -> Optional.empty()),
+            paths.exceptionally(_ -> Optional.empty()),
             (oldPaths, newPaths) ->
                 oldPaths.map(
                     old -> merge(old, oldNamespace, newPaths.orElse(Set.of()), newNamespace)));
@@ -150,7 +150,7 @@ final class StoreListing implements AutoCloseable {
       }
       try {
         Thread.sleep(RETRY_MILLIS);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new CommandException(
             ExitCode.UNAVAILABLE, "Interrupted while waiting for the store.");

@@ -171,7 +171,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
       throw CommandException.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
     }
     if (provider.equals(MYSQL)) {
-      effective.computeIfPresent("url", (key, url) -> MysqlTlsMode.makeExplicit(url));
+      effective.computeIfPresent("url", (_, url) -> MysqlTlsMode.makeExplicit(url));
     }
     Map<String, String> keys = new TreeMap<>(Map.of("election.provider", provider));
     effective.forEach((setting, value) -> keys.put("election." + provider + "." + setting, value));

@@ -75,7 +75,7 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
   static String percentDecode(String text) {
     try {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw CommandException.refused("The URL contains an incomplete escape. Write % as %25.");
     }
   }

@@ -51,7 +51,7 @@ record VoterReport(List<VoterGroup> groups) {
   static VoterReport readIfPossible(NamespaceConnection operator) {
     try {
       return read(operator);
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       return new VoterReport(
           List.of(
               new VoterGroup(operator.config().provider().name(), /* inUse= */ true, List.of())));
@@ -86,7 +86,7 @@ record VoterReport(List<VoterGroup> groups) {
           List.of(
               new VoterGroup(
                   store.provider().name(), /* inUse= */ true, StoreProbe.voters(backend, store))));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return NONE;
     }

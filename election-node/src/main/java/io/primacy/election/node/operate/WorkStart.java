@@ -124,7 +124,7 @@ record WorkStart(
             .or(() ->
                 view.candidate(node)
                     .flatMap(election::failure)
-                    .filter(any ->
+                    .filter(_ ->
                         elected
                             .filter(start ->
                                 election.details().failedTokens().contains(start.token().value()))

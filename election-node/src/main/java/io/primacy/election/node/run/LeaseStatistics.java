@@ -1,11 +1,11 @@
 package io.primacy.election.node.run;
 
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.ShortFile;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.internal.ShortFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -218,7 +218,7 @@ public final class LeaseStatistics implements NodeExtension {
     try {
       String text = new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.UTF_8);
       return text.lines().map(Hour::parse).toList();
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return List.of(); // There is no file before the first start.
     }
   }

@@ -60,7 +60,7 @@ final class StartupMonitor {
     while (true) {
       try {
         return failed.get(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         checkSafely();
       } catch (ExecutionException e) {
         throw new IllegalStateException("Elections.failed() never completes exceptionally", e);

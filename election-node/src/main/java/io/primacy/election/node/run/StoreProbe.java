@@ -73,7 +73,7 @@ public final class StoreProbe {
           : Optional.empty();
     } catch (ExecutionException e) {
       throw new IllegalStateException("A write never completes exceptionally.", e);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return Optional.of(CLIENT_TIMEOUT_MESSAGE);
     }
   }
@@ -108,7 +108,7 @@ public final class StoreProbe {
       return found.stream().anyMatch(voter -> voter.state() == State.UNREACHABLE)
           ? await(backend.voters(), probeTimeout(config))
           : found;
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return List.of();
     }
   }
@@ -148,7 +148,7 @@ public final class StoreProbe {
       return outcome;
     } catch (ExecutionException e) {
       return Optional.of(new WriteOutcome.Unknown(e.getCause() == null ? e : e.getCause()));
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return Optional.of(new WriteOutcome.Unknown(new TimeoutException(CLIENT_TIMEOUT_MESSAGE)));
     }
   }
@@ -171,7 +171,7 @@ public final class StoreProbe {
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       return Optional.of(String.valueOf(cause.getMessage()));
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return Optional.of(CLIENT_TIMEOUT_MESSAGE);
     }
   }

@@ -118,7 +118,7 @@ public final class SupervisorConnection {
       NodeThreads.start("lifeline-beats", connection::sendHeartbeats);
       NodeThreads.start("lifeline-end", () -> connection.readReplies(onSupervisorDeath));
       return Optional.of(connection);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The supervisor died after it started this process.
       NodeThreads.start("lifeline-end", onSupervisorDeath);
       return Optional.empty();
@@ -149,7 +149,7 @@ public final class SupervisorConnection {
   private void sendGuardRequest(String node, String timing, long pid) {
     try {
       send(String.join("\n", NODE + node, timing, leaseMessages(), PROGRAM + pid));
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The reader thread will detect the broken connection.
     }
   }
@@ -164,7 +164,7 @@ public final class SupervisorConnection {
       // A frozen supervisor does not read, and must not keep this process from exiting.
       NodeThreads.start("lifeline-last", () -> sendLast(message))
           .join(LAST_MESSAGE_TIMEOUT.toMillis());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -193,9 +193,9 @@ public final class SupervisorConnection {
       } while (!disconnected.await(heartbeatInterval.toNanos(), TimeUnit.NANOSECONDS));
     } catch (ExecutionException closed) {
       sendLast(CLOSED);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The reader thread will detect the broken connection.
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -203,7 +203,7 @@ public final class SupervisorConnection {
   private void sendLast(String message) {
     try {
       send(message);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The process ends anyway.
     }
   }
@@ -222,7 +222,7 @@ public final class SupervisorConnection {
           line.append(letter);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // A broken connection also means that the supervisor is dead.
     }
     disconnected.countDown();

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The process of a node, as its supervisor sees it. */
@@ -116,7 +115,7 @@ final class ChildProcess implements AutoCloseable {
    * @return whether the process ended within the timeout
    */
   boolean awaitExit(Duration timeout) throws InterruptedException {
-    return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return process.waitFor(timeout);
   }
 
   int exitCode() {

@@ -96,7 +96,7 @@ final class HeartbeatServer implements AutoCloseable {
     // first.
     try (SocketChannel wakeUp = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       wakeUp.shutdownOutput();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is gone, so the process had connected, and its death unblocks the listener.
     }
     listener.join(FINAL_READ_TIMEOUT.toMillis());
@@ -127,7 +127,7 @@ final class HeartbeatServer implements AutoCloseable {
       server.close();
       Files.deleteIfExists(socket);
       Files.deleteIfExists(requireNonNull(socket.getParent(), "in a directory"));
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is not used again, so a leftover file does no harm.
     }
   }
@@ -141,7 +141,7 @@ final class HeartbeatServer implements AutoCloseable {
         hasReported = true;
         handleMessage(line, channel);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The process ended. The supervisor detects that by its exit status.
     }
   }

@@ -90,7 +90,7 @@ final class JvmOptions {
       byte[] bytes = Files.readAllBytes(Path.of("/proc/self/cmdline"));
       Charset charset = Charset.forName(System.getProperty("native.encoding"));
       return Optional.of(List.of(new String(bytes, charset).split("\0", -1)));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException _) {
       return ProcessHandle.current().info().arguments().map(List::of);
     }
   }

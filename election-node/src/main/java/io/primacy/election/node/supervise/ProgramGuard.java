@@ -136,7 +136,7 @@ final class ProgramGuard implements AutoCloseable {
           killOverdue();
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

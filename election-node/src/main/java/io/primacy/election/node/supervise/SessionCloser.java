@@ -124,7 +124,7 @@ final class SessionCloser implements AutoCloseable {
   void await(Duration timeout) throws InterruptedException {
     try {
       lastClose.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       // The other nodes wait for the lease instead.
     } catch (ExecutionException e) {
       throw new IllegalStateException("the outcome handler failed", e);

@@ -76,7 +76,7 @@ class OutputTest {
 
     List<String> lines = out.toString().lines().toList();
     String missed = (count - lines.size() + 1) + " events were not printed";
-    assertThat(lines.get(lines.size() - 1)).as(() -> missed + lines).contains(missed);
+    assertThat(lines.getLast()).as(() -> missed + lines).contains(missed);
   }
 
   @Test

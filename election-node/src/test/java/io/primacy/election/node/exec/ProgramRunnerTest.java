@@ -459,7 +459,7 @@ class ProgramRunnerTest {
     assertFalse(eligible.take(), "it must not lead without its program");
     assertTrue(runner.check(Duration.ZERO).healthy());
     runner.revoked(leadership, EndReason.NOT_ELIGIBLE);
-    assertThat(events.get(events.size() - 1).sentence()).contains("will be started again");
+    assertThat(events.getLast().sentence()).contains("will be started again");
     assertTrue(eligible.take(), "after the pause");
   }
 

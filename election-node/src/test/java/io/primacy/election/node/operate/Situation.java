@@ -69,7 +69,7 @@ public record Situation(String broken, String fault, List<Row> rows) {
   /** Runs the trouble and its repair, and calls the observer every few seconds. */
   void play(int interval, ObjIntConsumer<SimulatedPair> observer) {
     try (SimulatedPair pair = begin()) {
-      for (int second = 0; second <= rows.get(rows.size() - 1).to(); second += interval) {
+      for (int second = 0; second <= rows.getLast().to(); second += interval) {
         pair.advanceTo(second);
         observer.accept(pair, second);
         if (second >= REPAIRED_AT) {
@@ -85,7 +85,7 @@ public record Situation(String broken, String fault, List<Row> rows) {
       workers.settle(SimulatedWorkers.THREE);
       long begun = workers.millis();
       injectInto(workers);
-      for (int second = 0; second <= rows.get(rows.size() - 1).to(); second += interval) {
+      for (int second = 0; second <= rows.getLast().to(); second += interval) {
         workers.advanceTo(begun + second * 1_000L);
         observer.accept(workers, second);
         if (second >= shardsRepairedAt()) {

@@ -169,7 +169,7 @@ class NodeProcessTest {
     // The work is prepared before the start, or a single run could lead before it has its gate.
     assertEquals(List.of("opened"), log);
     // Otherwise the shutdown hook does this, and ends the process with code 0.
-    assertEquals(NodeEvents.closed(), events.get(events.size() - 1));
+    assertEquals(NodeEvents.closed(), events.getLast());
   }
 
   @Test

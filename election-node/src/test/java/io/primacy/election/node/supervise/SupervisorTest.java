@@ -126,10 +126,10 @@ class SupervisorTest {
     }
     assertEquals(List.of(10L, 20L, 30L), pauses);
     assertEquals(4, kinds().stream().filter("died"::equals).count());
-    assertEquals("not-restarted", kinds().get(kinds().size() - 1));
+    assertEquals("not-restarted", kinds().getLast());
     assertEquals(
         "is not restarted: 3 restarts within 600 s are the limit (primacy.watchdog.restart)",
-        events.get(events.size() - 1).sentence());
+        events.getLast().sentence());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.internal.NameLookup;
 import io.primacy.election.internal.DriverLog;
 import io.primacy.election.internal.Durations;
 import io.primacy.election.internal.Secrets;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Connects to a database with a JDBC driver on the class path. Each use opens a new connection: a

@@ -1,7 +1,7 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.internal.NameLookup;
 import io.primacy.election.service.health.internal.FailureReason;
+import io.primacy.election.service.health.internal.NameLookup;
 import io.primacy.election.spi.Setting;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -76,7 +76,7 @@ final class StallCheck implements HealthCheck {
         maxDelayNanos.accumulateAndGet(now - nextBeatNanos, Math::max);
         nextBeatNanos = now + BEAT_NANOS;
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -76,7 +76,7 @@ public record ElectionSnapshot(
 
   /** Returns the state of the leader's work; empty unless a live leader publishes it. */
   public Optional<WorkState> work() {
-    return details.work().filter(any -> isLed());
+    return details.work().filter(_ -> isLed());
   }
 
   /** Says which work of a live leader holds up a handover, and what to do about it. */
@@ -107,13 +107,13 @@ public record ElectionSnapshot(
   /** Returns a live candidate's cool-down, the wait that follows a step-down or a failure. */
   public Optional<CoolDown> coolDown(Candidate candidate) {
     return Optional.ofNullable(details.coolDowns().get(candidate.node()))
-        .filter(any -> succession().isAlive(candidate));
+        .filter(_ -> succession().isAlive(candidate));
   }
 
   /** Returns the last failure of a live candidate's work. */
   public Optional<WorkFailure> failure(Candidate candidate) {
     return Optional.ofNullable(details.failures().get(candidate.node()))
-        .filter(any -> succession().isAlive(candidate));
+        .filter(_ -> succession().isAlive(candidate));
   }
 
   /** Returns whether a candidate's work failed to start, and is expected to fail again. */
@@ -158,7 +158,7 @@ public record ElectionSnapshot(
   }
 
   public List<JobSnapshot> jobs() {
-    Optional<FencingToken> leading = view().token().filter(any -> isLed());
+    Optional<FencingToken> leading = view().token().filter(_ -> isLed());
     boolean isRetired = idle().equals(Optional.of(Idle.RETIRED));
     return runs.entrySet().stream()
         .map(job -> new JobSnapshot(job.getKey(), job.getValue(), leading, isRetired, readAt))

@@ -87,7 +87,7 @@ public record ShardGroupSnapshot(
     return shard
         .view()
         .leader()
-        .filter(any -> shard.isLed())
+        .filter(_ -> shard.isLed())
         .flatMap(owner -> shard.view().candidate(owner.node()))
         .filter(shard::failedToStart)
         .map(Candidate::node);

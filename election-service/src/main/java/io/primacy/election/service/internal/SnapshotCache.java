@@ -87,7 +87,7 @@ public final class SnapshotCache {
       reading = done;
     }
     read()
-        .whenComplete((fields, failure) -> {
+        .whenComplete((fields, _) -> {
           onReadFinished(startNanos, fields);
           done.complete(null);
         });
@@ -133,7 +133,7 @@ public final class SnapshotCache {
     VoterGroup unknown =
         new VoterGroup(elections.config().provider().name(), /* inUse= */ true, List.of());
     return monitored.isEmpty()
-        ? elections.operations().voters().exceptionally(failure -> List.of(unknown))
+        ? elections.operations().voters().exceptionally(_ -> List.of(unknown))
         : CompletableFuture.completedStage(monitored);
   }
 

@@ -187,18 +187,18 @@ public final class SnapshotReader {
   public CompletionStage<Records> readAll(Collection<String> names) {
     Records found = new Records(names);
     return read("read the shards of ", names, store::plan, found.plans::put, found::addDamaged)
-        .thenApply(done ->
-            found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
+        .thenApply(
+            _ -> found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
         .thenCompose(
             shards -> read("read ", shards, store::details, found::addShard, found::addDamaged))
-        .thenCompose(done ->
-            read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))
-        .thenCompose(done -> addElections(found));
+        .thenCompose(
+            _ -> read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))
+        .thenCompose(_ -> addElections(found));
   }
 
   private CompletionStage<Records> addElections(Records found) {
     return read("read ", found.names, store::details, found.elections::put, found::addDamaged)
-        .thenApply(done -> found);
+        .thenApply(_ -> found);
   }
 
   /** Reads sessions, and converts the times of their renewals to the clock of this machine. */
@@ -207,7 +207,7 @@ public final class SnapshotReader {
     Map<String, NodeView> found = new ConcurrentSkipListMap<>();
     List<DamagedRecordException> damaged = new CopyOnWriteArrayList<>();
     return read("read the session of ", nodes, store::node, found::put, damaged::add)
-        .thenApply(done -> {
+        .thenApply(_ -> {
           damaged.forEach(unreadable);
           return corrected(found);
         });

@@ -23,6 +23,6 @@ public final class StoredTime {
    * overflow.
    */
   public static long millis(long wallMillis) {
-    return Math.max(MIN_MILLIS, Math.min(MAX_MILLIS, wallMillis));
+    return Math.clamp(wallMillis, MIN_MILLIS, MAX_MILLIS);
   }
 }

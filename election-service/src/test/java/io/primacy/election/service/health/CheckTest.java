@@ -1,6 +1,5 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.internal.FailureReason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.primacy.election.service.health.internal.FailureReason;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.VirtualTime;

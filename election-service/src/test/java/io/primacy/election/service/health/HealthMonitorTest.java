@@ -1,6 +1,5 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.internal.Prober;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.service.health.internal.Prober;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;

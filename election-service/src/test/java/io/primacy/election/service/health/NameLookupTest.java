@@ -1,8 +1,8 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.internal.NameLookup;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.service.health.internal.NameLookup;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +78,8 @@ class NameLookupTest {
           """)
   void onlyTheHostsOfADatabaseAreLookedUp(String url, String hosts) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
-    assertThat(String.join(" ", NameLookup.hostsOf(access.url())).replace("socket://", "")).isEqualTo(hosts);
+    assertThat(String.join(" ", NameLookup.hostsOf(access.url())).replace("socket://", ""))
+        .isEqualTo(hosts);
   }
 
   private void check() {

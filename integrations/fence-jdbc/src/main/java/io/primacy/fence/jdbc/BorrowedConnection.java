@@ -60,7 +60,7 @@ final class BorrowedConnection implements AutoCloseable {
     settings.keySet().retainAll(OVERRIDDEN_SETTINGS);
     Map<String, String> changed = new HashMap<>(settings);
     changed.replaceAll(
-        (name, value) -> name.endsWith(WAIT_TIMEOUT_SUFFIX) ? Long.toString(seconds(wait)) : "0");
+        (name, _) -> name.endsWith(WAIT_TIMEOUT_SUFFIX) ? Long.toString(seconds(wait)) : "0");
     changed.put(AUTOCOMMIT, "1");
     BorrowedConnection borrowed = new BorrowedConnection(connection, settings, autoCommit);
     /*
@@ -111,7 +111,7 @@ final class BorrowedConnection implements AutoCloseable {
   void releaseLock(String name) {
     try {
       run("do release_lock(?)", name);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       Jdbc.discard(connection);
     }
   }
@@ -151,7 +151,7 @@ final class BorrowedConnection implements AutoCloseable {
     try {
       connection.setAutoCommit(autoCommit);
       set(originalSettings);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       Jdbc.discard(connection);
     }
   }

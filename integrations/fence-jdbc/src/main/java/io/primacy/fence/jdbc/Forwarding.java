@@ -96,7 +96,7 @@ final class Forwarding {
           && !type.isSealed()
           && type.getModule().isExported(type.getPackageName())
           && Class.forName(type.getName(), /* initialize= */ false, LOADER).equals(type);
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       return false;
     }
   }

@@ -60,7 +60,7 @@ final class MysqlProxy {
             Object id = type.getMethod(getter.getValue()).invoke(connection.unwrap(type));
             return OptionalLong.of(((Number) id).longValue());
           }
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
           // The application does not have this driver.
         }
       }

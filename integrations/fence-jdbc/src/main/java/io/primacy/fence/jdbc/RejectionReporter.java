@@ -69,7 +69,7 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
       endLeadershipAndRaiseToken(stale)
           .toCompletableFuture()
           .get(MAX_RAISE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The end of the leadership cancels a component's start.
     } catch (ExecutionException | TimeoutException e) {
       stale.addSuppressed(e);

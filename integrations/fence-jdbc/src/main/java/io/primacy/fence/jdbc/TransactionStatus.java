@@ -67,7 +67,7 @@ enum TransactionStatus {
     for (Callable<Driver> candidate : candidates) {
       try {
         found.add(candidate.call());
-      } catch (Exception | LinkageError e) {
+      } catch (Exception | LinkageError _) {
         // The application does not have this driver, or has a version that is built differently.
       }
     }
@@ -148,7 +148,7 @@ enum TransactionStatus {
               new Unwrapped((Connection) connection.unwrap(driver.type), driver.reader));
         }
       }
-    } catch (SQLException | RuntimeException | AbstractMethodError e) {
+    } catch (SQLException | RuntimeException | AbstractMethodError _) {
       // The connection is closed, or does not support unwrapping.
     }
     return Optional.empty();
@@ -157,7 +157,7 @@ enum TransactionStatus {
   private static Optional<TransactionStatus> read(Unwrapped driver) {
     try {
       return Optional.of(driver.reader.read(driver.connection));
-    } catch (ReflectiveOperationException | RuntimeException e) {
+    } catch (ReflectiveOperationException | RuntimeException _) {
       // The connection is closed, or this version of the driver is different.
       return Optional.empty();
     }

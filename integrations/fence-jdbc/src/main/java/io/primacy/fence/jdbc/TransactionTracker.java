@@ -165,7 +165,7 @@ final class TransactionTracker {
     try {
       Jdbc.execute(connection, "do 0");
       return TransactionStatus.of(connection);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return UNKNOWN; // The application's next call reports the lost connection.
     }
   }
@@ -290,7 +290,7 @@ final class TransactionTracker {
   void discard() {
     try {
       Jdbc.rollbackInAnyMode(connection);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       Jdbc.discard(connection);
     }
     end();
@@ -304,7 +304,7 @@ final class TransactionTracker {
   void discardIfRevived() {
     try {
       Jdbc.execute(connection, "select 1");
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       // Expected in an aborted transaction.
     }
     if (stateFromDriver() != FAILED) {
@@ -371,7 +371,7 @@ final class TransactionTracker {
     if (!isDatabaseKnown) {
       try {
         table = FenceTables.of(connection);
-      } catch (SQLFeatureNotSupportedException e) {
+      } catch (SQLFeatureNotSupportedException _) {
         table = null;
       }
       isDatabaseKnown = true;

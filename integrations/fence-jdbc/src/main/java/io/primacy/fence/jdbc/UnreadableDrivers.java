@@ -39,7 +39,7 @@ final class UnreadableDrivers {
         return innermost(connection.unwrap(FencedConnection.class).unfenced());
       }
       return requireNonNullElse(connection.unwrap(Connection.class), connection);
-    } catch (SQLException | RuntimeException | AbstractMethodError e) {
+    } catch (SQLException | RuntimeException | AbstractMethodError _) {
       return connection; // It does not support unwrapping.
     }
   }

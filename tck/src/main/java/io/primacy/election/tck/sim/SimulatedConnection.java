@@ -173,7 +173,7 @@ final class SimulatedConnection implements ElectionBackend {
                 failureHandler.accept(
                     new BackendException("No answer within " + context.callTimeout())));
     CompletionStage<T> stage = response;
-    stage.whenComplete((result, failure) -> {
+    stage.whenComplete((_, _) -> {
       synchronized (this) {
         openCalls.remove(failureHandler);
       }

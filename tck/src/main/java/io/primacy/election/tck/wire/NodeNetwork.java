@@ -1,11 +1,11 @@
 package io.primacy.election.tck.wire;
 
-import io.primacy.election.tck.internal.wire.TcpProxy;
-import io.primacy.election.tck.internal.wire.WireThreads;
 import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.wire.TcpProxy;
+import io.primacy.election.tck.internal.wire.WireThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.primacy.election.tck.wire;
 
-import io.primacy.election.tck.internal.wire.WireThreads;
 import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.wire.WireThreads;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;

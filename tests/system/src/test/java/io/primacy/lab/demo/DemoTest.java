@@ -56,7 +56,7 @@ class DemoTest {
     demo.inputReader().lines().forEach(line -> Json.parse(line).ifPresent(lines::add));
 
     assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
-    JsonNode result = lines.get(lines.size() - 1);
+    JsonNode result = lines.getLast();
     assertEquals(0, demo.exitValue(), () -> explain(result));
     assertEquals(Scenario.OF_A_MOVE.size(), result.path("acts").size());
     assertNoFileRemains();
@@ -69,7 +69,7 @@ class DemoTest {
     demo.inputReader().lines().forEach(line -> Json.parse(line).ifPresent(lines::add));
 
     assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
-    JsonNode result = lines.get(lines.size() - 1);
+    JsonNode result = lines.getLast();
     assertEquals(0, demo.exitValue(), () -> explain(result));
     assertEquals("result", result.path("event").asString());
     assertEquals(Scenario.FAULTS.size(), result.path("acts").size());

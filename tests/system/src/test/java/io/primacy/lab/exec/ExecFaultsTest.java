@@ -238,7 +238,7 @@ class ExecFaultsTest {
 
     private static Line last(SupervisedNode node, String event) {
       List<Line> lines = node.all().stream().filter(line -> line.event().equals(event)).toList();
-      return lines.get(lines.size() - 1);
+      return lines.getLast();
     }
 
     /* An overlap shows when the program starts again, so its cause can be in an earlier round. */

@@ -97,6 +97,6 @@ class FailoverSmokeTest {
 
   private static Ledger.Entry lastEntry(Cluster cluster) throws Exception {
     List<Ledger.Entry> ledger = Ledger.read(cluster.ledger());
-    return ledger.get(ledger.size() - 1);
+    return ledger.getLast();
   }
 }

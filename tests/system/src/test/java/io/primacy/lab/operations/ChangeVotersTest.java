@@ -259,7 +259,7 @@ class ChangeVotersTest {
 
   private Ledger.Entry lastEntry() throws IOException {
     List<Ledger.Entry> ledger = Ledger.read(cluster.ledger());
-    return ledger.get(ledger.size() - 1);
+    return ledger.getLast();
   }
 
   /** Gives all processes a file in place of a name server, with Java's usual caches. */

@@ -278,7 +278,7 @@ class MoveTest {
 
   private Ledger.Entry lastEntry() throws IOException {
     List<Ledger.Entry> ledger = Ledger.read(cluster.ledger());
-    return ledger.get(ledger.size() - 1);
+    return ledger.getLast();
   }
 
   private void requireSoundLedger() throws IOException {

@@ -189,7 +189,7 @@ class OperationsWalkTest {
                 parts.length > 1 ? parts[1] : "0",
                 new ArrayList<>()));
       } else if (inside) {
-        steps.get(steps.size() - 1).lines().add(line);
+        steps.getLast().lines().add(line);
       }
     }
     assertThat(steps.size()).as("only " + steps.size() + " commands were found").isGreaterThan(15);

@@ -49,7 +49,9 @@ class JavaWarningsTest {
   @BeforeAll
   static void createCertificates() throws Exception {
     Certificates certificates = new Certificates(shared);
-    keys = certificates.issued("n1", "CN=n1,OU=primacy-voter", "-ext", "san=ip:127.0.0.1,dns:localhost");
+    keys =
+        certificates.issued(
+            "n1", "CN=n1,OU=primacy-voter", "-ext", "san=ip:127.0.0.1,dns:localhost");
     trusted = certificates.trustStore("trusted", Certificates.CA);
   }
 
@@ -102,7 +104,8 @@ class JavaWarningsTest {
         statement.execute("select pg_reload_conf()");
       }
       for (String mode : List.of("disable", "require")) {
-        assertQuiet(launcher(), "postgres", "url = \"%s&sslmode=%s\"".formatted(server.url(), mode));
+        assertQuiet(
+            launcher(), "postgres", "url = \"%s&sslmode=%s\"".formatted(server.url(), mode));
       }
     }
   }

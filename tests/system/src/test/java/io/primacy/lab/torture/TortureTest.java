@@ -47,7 +47,7 @@ class TortureTest {
     torture.inputReader().lines().forEach(line -> Json.parse(line).ifPresent(lines::add));
 
     assertTrue(torture.waitFor(120, TimeUnit.SECONDS));
-    JsonNode result = lines.get(lines.size() - 1);
+    JsonNode result = lines.getLast();
     assertEquals(0, torture.exitValue(), result::toPrettyString);
     assertEquals("result", result.path("event").asString());
     assertThat(result.path("elections").asInt())

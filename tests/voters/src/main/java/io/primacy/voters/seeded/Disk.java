@@ -51,7 +51,7 @@ final class Disk {
     } else if (new SplittableRandom(seed + file.getName().hashCode()).nextInt(5) == 0) {
       try (FileChannel channel = FileChannel.open(file.toPath())) {
         channel.force(false);
-      } catch (NoSuchFileException e) {
+      } catch (NoSuchFileException _) {
         // The voter has just deleted it.
       }
     }

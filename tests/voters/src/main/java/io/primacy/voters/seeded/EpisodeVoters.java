@@ -154,7 +154,7 @@ final class EpisodeVoters implements AutoCloseable {
     try (FileChannel lock =
         FileChannel.open(directory(id).resolve("lock"), StandardOpenOption.WRITE)) {
       return lock.tryLock() != null;
-    } catch (OverlappingFileLockException e) {
+    } catch (OverlappingFileLockException _) {
       return false;
     }
   }

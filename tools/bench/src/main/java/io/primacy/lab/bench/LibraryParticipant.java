@@ -266,7 +266,7 @@ final class LibraryParticipant extends Participant {
       while (behavior == Behavior.BLOCKS && over.getCount() > 0) {
         try {
           over.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           isInterrupted = true; // Simulates a task that ignores interrupts.
         }
       }
@@ -286,10 +286,10 @@ final class LibraryParticipant extends Participant {
             if (candidate.isLeader()) {
               candidate.begin(connection);
               insert.execute();
-              Thread.sleep(TRANSACTION.toMillis());
+              Thread.sleep(TRANSACTION);
               candidate.commit(connection);
             }
-            Thread.sleep(TRANSACTION.toMillis());
+            Thread.sleep(TRANSACTION);
           }
         } catch (Exception e) {
           System.err.println(e); // For example, the fence has rejected the commit.

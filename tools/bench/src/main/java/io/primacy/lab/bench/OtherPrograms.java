@@ -77,11 +77,11 @@ final class OtherPrograms {
       for (Path process : files.filter(OtherPrograms::isProcess).toList()) {
         try {
           all.add(Program.parse(Files.readString(process.resolve("stat"))));
-        } catch (IOException e) {
+        } catch (IOException _) {
           // The process has exited in the meantime.
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return -1;
     }
     return ticksOfOthers(all, ProcessHandle.current().pid());

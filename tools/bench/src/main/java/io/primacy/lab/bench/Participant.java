@@ -131,7 +131,7 @@ abstract class Participant implements AutoCloseable {
 
   /** The last time at which the participant became leader; a day ago if it never did. */
   final synchronized long leaderSince() {
-    return leaderTimes.isEmpty() ? LONG_AGO : leaderTimes.get(leaderTimes.size() - 1);
+    return leaderTimes.isEmpty() ? LONG_AGO : leaderTimes.getLast();
   }
 
   /** How often the participant became leader. */
@@ -241,7 +241,7 @@ abstract class Participant implements AutoCloseable {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         receive(line, System.nanoTime());
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The pipe of a killed process is closed.
     }
     synchronized (this) {
@@ -274,7 +274,7 @@ abstract class Participant implements AutoCloseable {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
               commands.accept(line);
             }
-          } catch (IOException e) {
+          } catch (IOException _) {
             // Treated as the end of input.
           }
           ended.run();

@@ -81,7 +81,7 @@ final class PostgresMeter implements AutoCloseable {
         start(this::forwardRequests, client, database);
         start(this::forwardAnswers, database, client);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The meter or the server was closed. Clients report that they cannot connect.
     }
   }
@@ -93,7 +93,7 @@ final class PostgresMeter implements AutoCloseable {
               to) {
             to.setTcpNoDelay(true);
             forwarding.run(from, to);
-          } catch (IOException e) {
+          } catch (IOException _) {
             // One side has closed the connection.
           }
         };

@@ -15,7 +15,7 @@ final class Samples {
   private final Map<Key, List<Double>> values = new LinkedHashMap<>();
 
   void add(String peer, String quantity, String unit, double value) {
-    values.computeIfAbsent(new Key(quantity, unit, peer), k -> new ArrayList<>()).add(value);
+    values.computeIfAbsent(new Key(quantity, unit, peer), _ -> new ArrayList<>()).add(value);
   }
 
   /** Adds a time without a leader; a run without a new leader is counted in a row of its own. */

@@ -66,7 +66,7 @@ public final class AdaptiveLease {
   public static void pretendCalmWeek(Operator operator, List<ClusterProcess> all, Duration limit)
       throws InterruptedException {
     String names = all.stream().map(ClusterProcess::name).collect(Collectors.joining(","));
-    operator.run(all.get(all.size() - 1), limit, CalmWeek.NAME, "--all", names);
+    operator.run(all.getLast(), limit, CalmWeek.NAME, "--all", names);
   }
 
   /** The hidden command that fakes the calm week for the node in a configuration file. */

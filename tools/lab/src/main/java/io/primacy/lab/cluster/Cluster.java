@@ -242,9 +242,9 @@ public final class Cluster implements AutoCloseable {
     try {
       CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
           .get(KILL_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // All processes have already been killed.
-    } catch (TimeoutException | ExecutionException e) {
+    } catch (TimeoutException | ExecutionException _) {
       System.getLogger(Cluster.class.getName())
           .log(System.Logger.Level.WARNING, "A killed process has not exited after " + KILL_LIMIT);
     }

@@ -29,7 +29,7 @@ public record ClusterMove(
       LedgerNode.configure(cluster, to, node.name(), timing, election);
       addOldStore(node.name());
       restart(node);
-      if (node != nodes.get(nodes.size() - 1)) {
+      if (node != nodes.getLast()) {
         from.awaitReady(limit); // The next node may be one of its voters.
       }
     }

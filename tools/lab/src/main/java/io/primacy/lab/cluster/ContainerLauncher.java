@@ -149,7 +149,7 @@ final class ContainerLauncher implements ProcessLauncher {
   private static Optional<String> tryDocker(String... arguments) {
     try {
       return Optional.of(docker(arguments));
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       return Optional.empty();
     }
   }
@@ -175,7 +175,7 @@ final class ContainerLauncher implements ProcessLauncher {
       return output;
     } catch (IOException e) {
       throw unavailable(text, String.valueOf(e.getMessage()));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unavailable(text, "interrupted");
     }

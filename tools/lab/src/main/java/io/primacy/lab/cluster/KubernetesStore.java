@@ -45,7 +45,7 @@ public final class KubernetesStore extends SingleServerStore {
   boolean answers(int port) {
     try {
       return program != null && program.isReady();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -35,7 +35,7 @@ public class LaunchedProcess {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         output.accept(line);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The process was killed; its end is detected elsewhere.
     }
   }
@@ -151,6 +151,6 @@ public class LaunchedProcess {
 
   /** Waits for the end of the process, and returns whether it ended within the limit. */
   boolean awaitEnd(Duration limit) throws InterruptedException {
-    return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+    return process.waitFor(limit);
   }
 }

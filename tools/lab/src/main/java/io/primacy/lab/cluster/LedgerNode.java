@@ -94,7 +94,8 @@ public final class LedgerNode implements Callable<Integer> {
                     cluster
                         .timeline()
                         .add(at ->
-                            new Timeline.NodeEvent(at, name, event.path("event").asString(), event)));
+                            new Timeline.NodeEvent(
+                                at, name, event.path("event").asString(), event)));
     String classPath = System.getProperty("java.class.path");
     return new ClusterProcess(cluster, name, classPath, arguments, "", output);
   }

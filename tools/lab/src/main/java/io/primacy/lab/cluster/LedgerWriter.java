@@ -192,7 +192,7 @@ final class LedgerWriter implements Contender, NodeExtension {
         }
       } catch (IOException e) {
         events.accept(broken(e.toString()));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -82,7 +82,7 @@ public final class LockWorkers implements NodeExtension {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -97,7 +97,7 @@ public final class LockWorkers implements NodeExtension {
     try {
       // Some requests do not wait, so that faults also meet withdrawals.
       return locks.tryLock(keys, owner, random.nextInt(4) == 0 ? Duration.ZERO : WAIT);
-    } catch (ElectionException e) {
+    } catch (ElectionException _) {
       return Optional.empty(); // Expected during a fault. The run fails if locking does not resume.
     }
   }

@@ -39,7 +39,7 @@ public final class MysqlStore extends SingleServerStore {
   boolean answers(int port) {
     try (Connection connection = DriverManager.getConnection(MysqlServer.url(port) + TIME_LIMITS)) {
       return connection.isValid(1);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }

@@ -33,7 +33,7 @@ public final class PostgresStore extends SingleServerStore {
     try (Connection connection =
         DriverManager.getConnection(PostgresServer.url(port) + TIME_LIMITS)) {
       return connection.isValid(1);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }

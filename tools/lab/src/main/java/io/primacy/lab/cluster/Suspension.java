@@ -39,9 +39,9 @@ public final class Suspension {
     try {
       shell.getOutputStream().close();
       shell.waitFor();
-    } catch (IOException e) {
+    } catch (IOException _) {
       shell.destroy();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

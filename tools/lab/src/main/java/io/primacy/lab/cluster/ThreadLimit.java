@@ -83,7 +83,7 @@ final class ThreadLimit implements AutoCloseable {
     } catch (IOException e) {
       throw new ClusterException(
           text + " failed: " + e.getMessage() + ". Is util-linux installed?");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new ClusterException(text + " was interrupted.");
     }
@@ -134,7 +134,7 @@ final class ThreadLimit implements AutoCloseable {
       boolean limits = Files.exists(trial.resolve("pids.max"));
       Files.delete(trial);
       return limits;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -130,7 +130,7 @@ final class Demo {
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .start();
-    } catch (IOException e) {
+    } catch (IOException _) {
       System.err.println("Cannot start a browser (" + command + "). Open " + address);
     }
   }

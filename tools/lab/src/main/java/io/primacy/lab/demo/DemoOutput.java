@@ -91,7 +91,15 @@ abstract class DemoOutput {
     return switch (event) {
       case Accepted accepted -> line(accepted);
       case Refused(_, Ledger.Entry entry) ->
-          line(LEDGER, "REFUSES " + entry.id() + ": token " + entry.token() + " is lower than " + entry.highest(), Style.PROBLEM);
+          line(
+              LEDGER,
+              "REFUSES "
+                  + entry.id()
+                  + ": token "
+                  + entry.token()
+                  + " is lower than "
+                  + entry.highest(),
+              Style.PROBLEM);
       case ProcessEvent change -> {
         if (change.action() == Timeline.Action.STARTED) {
           starts.put(change.process(), change.at());

@@ -350,7 +350,7 @@ final class TimelineSvg {
     return byToken.entrySet().stream()
         .map(entry -> {
           List<Accepted> term = entry.getValue();
-          Span span = new Span(term.get(0).at(), term.get(term.size() - 1).at());
+          Span span = new Span(term.get(0).at(), term.getLast().at());
           return new Term(entry.getKey(), span, term.size());
         })
         .toList();

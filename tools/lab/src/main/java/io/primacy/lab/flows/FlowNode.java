@@ -99,7 +99,7 @@ public final class FlowNode {
       while (more && owned.isHeld() && !Thread.interrupted()) {
         try {
           more = fence.transact(connection -> processNext(connection, owned.shard()));
-        } catch (StaleTokenException e) {
+        } catch (StaleTokenException _) {
           more = false; // Another node owns the shard.
         } catch (Exception e) {
           System.err.println(
@@ -112,9 +112,9 @@ public final class FlowNode {
     /** Returns false if the thread was interrupted because the shard is revoked. */
     private static boolean pauseBeforeRetry() {
       try {
-        Thread.sleep(PAUSE.toMillis());
+        Thread.sleep(PAUSE);
         return true;
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         return false;
       }
     }

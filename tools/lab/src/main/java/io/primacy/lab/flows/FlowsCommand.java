@@ -176,7 +176,7 @@ public final class FlowsCommand implements Callable<Integer> {
             ExitCode.NO,
             "Only " + progress.done() + " " + what + " were processed within " + LIMIT + ".");
       }
-      Thread.sleep(POLLING.toMillis());
+      Thread.sleep(POLLING);
     }
   }
 

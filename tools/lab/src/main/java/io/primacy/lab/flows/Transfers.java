@@ -100,7 +100,7 @@ final class Transfers {
           fence.enter(lock).transact(connection -> book(connection, transfer));
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
       System.err.println(

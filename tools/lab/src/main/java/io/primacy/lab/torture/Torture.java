@@ -56,38 +56,41 @@ final class Torture {
 
     synchronized void add(Timeline.Event event) {
       switch (event) {
- case Timeline.Accepted append -> {
-        updateGap(append.at());
-        lastAppend = append.at();
-        tokens.add(append.entry().token());
-        figures =
-            new Figures(
-                append.entry().node(),
-                figures.lease(),
-                tokens.size(),
-                Math.max(figures.highestToken(), append.entry().token()),
-                figures.accepted() + 1,
-                figures.refused());
-      }
- case Timeline.Refused _ ->
-        figures =
-            new Figures(
-                figures.leader(),
-                figures.lease(),
-                figures.leaders(),
-                figures.highestToken(),
-                figures.accepted(),
-                figures.refused() + 1);
-      case Timeline.NodeEvent printed when printed.name().equals("appended") ->
-        figures =
-            new Figures(
-                figures.leader(),
-                Duration.ofMillis(printed.details().path("leaseMillis").asLong()),
-                figures.leaders(),
-                figures.highestToken(),
-                figures.accepted(),
-                figures.refused());
- case Timeline.NodeEvent _, Timeline.ProcessEvent _, Timeline.CommandStarted _, Timeline.CommandEnded _ -> {}
+        case Timeline.Accepted append -> {
+          updateGap(append.at());
+          lastAppend = append.at();
+          tokens.add(append.entry().token());
+          figures =
+              new Figures(
+                  append.entry().node(),
+                  figures.lease(),
+                  tokens.size(),
+                  Math.max(figures.highestToken(), append.entry().token()),
+                  figures.accepted() + 1,
+                  figures.refused());
+        }
+        case Timeline.Refused _ ->
+            figures =
+                new Figures(
+                    figures.leader(),
+                    figures.lease(),
+                    figures.leaders(),
+                    figures.highestToken(),
+                    figures.accepted(),
+                    figures.refused() + 1);
+        case Timeline.NodeEvent printed when printed.name().equals("appended") ->
+            figures =
+                new Figures(
+                    figures.leader(),
+                    Duration.ofMillis(printed.details().path("leaseMillis").asLong()),
+                    figures.leaders(),
+                    figures.highestToken(),
+                    figures.accepted(),
+                    figures.refused());
+        case Timeline.NodeEvent _,
+            Timeline.ProcessEvent _,
+            Timeline.CommandStarted _,
+            Timeline.CommandEnded _ -> {}
       }
     }
 

@@ -82,7 +82,7 @@ interface TortureOutput {
       figures.row("periods with faults", Integer.toString(result.leases().size()));
       List<Duration> leases = result.leases().stream().sorted().toList();
       if (!leases.isEmpty()) {
-        figures.row("leases when they began", range(leases.get(0), leases.get(leases.size() - 1)));
+        figures.row("leases when they began", range(leases.get(0), leases.getLast()));
         figures.row("their median", Timeline.text(leases.get(leases.size() / 2)));
       }
       figures.row("leaders that appended", Integer.toString(appends.leaders()));

@@ -1,11 +1,11 @@
 package io.primacy.election.spi.jdbc.internal;
 
-import io.primacy.election.spi.jdbc.ServerMemory;
 import io.primacy.election.core.recovery.RaiseRules;
 import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import io.primacy.election.spi.jdbc.ServerMemory;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

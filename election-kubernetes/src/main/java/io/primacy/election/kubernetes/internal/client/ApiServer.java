@@ -169,7 +169,7 @@ public final class ApiServer {
     long remaining = (exchange.deadline - time.nanoTime()) / 1_000_000;
     String separator = exchange.path.indexOf('?') < 0 ? "?" : "&";
     // Make the server give up slightly earlier; otherwise a write could take effect a minute later.
-    long serverTimeoutMillis = Math.max(1, Math.min(remaining * 7 / 8, MAX_TIMEOUT_MILLIS));
+    long serverTimeoutMillis = Math.clamp(remaining * 7 / 8, 1, MAX_TIMEOUT_MILLIS);
     HttpRequest.Builder request =
         prepared.withPath(exchange.path + separator + "timeout=" + serverTimeoutMillis + "ms");
     if (exchange.body == null) {
@@ -211,7 +211,7 @@ public final class ApiServer {
     CompletableFuture<HttpResponse<byte[]>> pendingResponse = client.send(request, body);
     Sent tracked = new Sent(pendingResponse);
     inFlight.add(tracked);
-    pendingResponse.whenComplete((answer, failure) -> inFlight.remove(tracked));
+    pendingResponse.whenComplete((answer, _) -> inFlight.remove(tracked));
     if (closed) {
       pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
     }
@@ -321,7 +321,7 @@ public final class ApiServer {
             request,
             client,
             head -> new LimitedBody(head.statusCode() == 200 ? lineConsumer : null));
-    completion.whenComplete((answer, failure) -> {
+    completion.whenComplete((answer, _) -> {
       if (completion.isCancelled()) {
         pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
       }

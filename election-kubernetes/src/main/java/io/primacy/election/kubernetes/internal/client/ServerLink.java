@@ -78,7 +78,7 @@ final class ServerLink {
         .forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
     try {
       token.ifPresent(text -> prepared.request.setHeader("Authorization", "Bearer " + text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // The exception's message contains the token, so it is dropped.
       throw new BackendException("The token for Kubernetes has several lines. Check its file.");
     }

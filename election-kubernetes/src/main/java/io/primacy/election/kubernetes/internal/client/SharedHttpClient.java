@@ -102,7 +102,7 @@ final class SharedHttpClient {
             return response.completeExceptionally(e);
           }
         });
-    response.whenComplete((answer, failure) -> {
+    response.whenComplete((answer, _) -> {
       if (response.isCancelled()) {
         call.cancel(/* mayInterruptIfRunning= */ true);
       }

@@ -81,7 +81,7 @@ final class Tunnel {
           close(client);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       close(); // If the store is still open, its next request creates a new tunnel.
     }
   }
@@ -111,7 +111,7 @@ final class Tunnel {
       server.setSoTimeout(0);
       KubernetesThreads.SHARED.execute(() -> copy(client, server, upstream));
       copy(server, client, client);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The client has given up, and reports that itself.
     } finally {
       sockets.remove(client);
@@ -152,7 +152,7 @@ final class Tunnel {
   private static void copy(Socket from, Socket to, Socket closedAfterwards) {
     try (closedAfterwards) {
       from.getInputStream().transferTo(to.getOutputStream());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // One side has closed; closing the other socket passes that on.
     }
   }
@@ -165,7 +165,7 @@ final class Tunnel {
   private static void close(Closeable socket) {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Nothing more can be done with the socket.
     }
   }

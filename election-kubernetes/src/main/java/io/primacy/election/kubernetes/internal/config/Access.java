@@ -170,7 +170,7 @@ public record Access(
         return Optional.of(URI.create("https://" + name + ":" + port))
             .filter(server -> server.getHost() != null && server.getPort() <= 0xffff)
             .map(Route::to);
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         return Optional.empty();
       }
     }

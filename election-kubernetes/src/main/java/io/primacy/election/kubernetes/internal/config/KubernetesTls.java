@@ -99,7 +99,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
         factory
             .generateCertificates(new ByteArrayInputStream(block.getBytes(UTF_8)))
             .forEach(cert -> found.add((X509Certificate) cert));
-      } catch (CertificateException e) {
+      } catch (CertificateException _) {
         problem = "it contains no valid certificate in PEM format";
       }
     }
@@ -162,7 +162,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-      } catch (InvalidKeySpecException e) {
+      } catch (InvalidKeySpecException _) {
         // Try the next algorithm.
       }
     }

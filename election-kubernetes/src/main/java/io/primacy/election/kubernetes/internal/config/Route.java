@@ -65,7 +65,7 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
       String user = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
       int port = proxy.getPort() < 0 ? defaultPort : proxy.getPort();
       return Optional.of(URI.create(scheme + "://" + user + proxy.getHost() + ":" + port));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // The exception's message contains the password, so it is dropped.
       return Optional.empty();
     }

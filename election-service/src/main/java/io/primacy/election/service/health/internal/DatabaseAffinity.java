@@ -1,8 +1,8 @@
 package io.primacy.election.service.health.internal;
 
+import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
-import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.health.internal.DatabaseAffinity.Decision.ServerStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;

@@ -1,18 +1,18 @@
 package io.primacy.election.service.health.internal;
 
+import io.primacy.election.internal.JvmProxy;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.internal.JvmProxy;
 import io.primacy.election.spi.Registration;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,8 +66,8 @@ public final class NameLookup {
   }
 
   /**
-   * Returns the hosts of a JDBC URL, as {@code socket://HOST}. That is the scheme under
-   * which the JVM selects a proxy for a TCP connection.
+   * Returns the hosts of a JDBC URL, as {@code socket://HOST}. That is the scheme under which the
+   * JVM selects a proxy for a TCP connection.
    */
   public static List<String> hostsOf(String url) {
     String beforeOptions = url.split("[;?]", 2)[0];
@@ -91,7 +91,7 @@ public final class NameLookup {
           String authority = Objects.toString(URI.create(server).getAuthority(), "");
           var _ = InetAddress.getAllByName(authority.replaceFirst(":\\d+$", ""));
         }
-      } catch (UnknownHostException | IllegalArgumentException e) {
+      } catch (UnknownHostException | IllegalArgumentException _) {
         // The check itself will report this failure.
       }
     }

@@ -1,8 +1,8 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.Schedule;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;

@@ -1,10 +1,10 @@
 package io.primacy.election.service.internal.config;
 
 import io.primacy.election.internal.DeclaredKey;
-import io.primacy.election.service.health.CheckConfig;
-import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.Nearest;
+import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.spi.ElectionProvider;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.Schedule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.primacy.election.service.health.Schedule;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.DatabaseConfig;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.internal.DatabaseAffinity.Decision.Gate;
 import io.primacy.election.service.health.internal.DatabaseAffinity.Decision.ServerStatus;
 import java.util.List;

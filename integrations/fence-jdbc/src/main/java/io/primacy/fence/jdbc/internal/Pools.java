@@ -51,7 +51,7 @@ public final class Pools {
         }
       }
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false; // A rollback might not be sent, so the connection has to go.
     }
   }
@@ -99,7 +99,7 @@ public final class Pools {
         driver.abort(Runnable::run);
       }
       return true;
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return false; // These public methods exist in Agroal 2 and 3.
     }
   }
@@ -120,7 +120,7 @@ public final class Pools {
               type.getField("RAW_CONNECTION").get(null),
               new Object[] {(Executor) Runnable::run});
       return true;
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       // Either the application does not have c3p0, or the driver has failed.
       return false;
     }

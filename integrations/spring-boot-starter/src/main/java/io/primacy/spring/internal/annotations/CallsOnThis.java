@@ -45,7 +45,7 @@ final class CallsOnThis {
       ClassDesc owner = ClassDesc.ofDescriptor(caller.getDeclaringClass().descriptorString());
       declared(owner, caller.getName(), typeOf(caller))
           .ifPresent(method -> search.scan(method, Set.of(0)));
-    } catch (IllegalArgumentException | IllegalStateException | LinkageError e) {
+    } catch (IllegalArgumentException | IllegalStateException | LinkageError _) {
       // The class file is newer than this Java, is malformed, or uses a missing class.
     }
     return search.found;
@@ -149,7 +149,7 @@ final class CallsOnThis {
       return bytes == null
           ? Optional.empty()
           : Optional.of(ClassFile.of().parse(bytes.readAllBytes()));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -79,7 +79,7 @@ public final class KnownWork {
       return isLeadershipListener(type)
           || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listensForLeadership)
               .isEmpty();
-    } catch (IllegalStateException | LinkageError | TypeNotPresentException e) {
+    } catch (IllegalStateException | LinkageError | TypeNotPresentException _) {
       // The type uses a missing class, which Spring permits if the bean is never created.
       return false;
     }

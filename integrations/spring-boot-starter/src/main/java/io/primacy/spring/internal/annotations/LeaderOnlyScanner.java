@@ -65,7 +65,7 @@ public final class LeaderOnlyScanner {
       return MethodIntrospector.selectMethods(type, lookup);
     } catch (StartupException e) {
       throw e;
-    } catch (IllegalStateException | LinkageError e) {
+    } catch (IllegalStateException | LinkageError _) {
       // A method uses a missing class. Spring permits this in a bean that is never created.
       return Map.of();
     }

@@ -61,7 +61,7 @@ public final class SelfCalls {
           .filter(method -> !isLibraryConvenience(method))
           .filter(method -> AopUtils.getMostSpecificMethod(method, bean).equals(method))
           .sorted(Comparator.comparing(Method::toString));
-    } catch (IllegalStateException | LinkageError e) {
+    } catch (IllegalStateException | LinkageError _) {
       return Stream.empty(); // A method uses a missing class.
     }
   }

@@ -165,7 +165,7 @@ public final class ElectionsConfigFactory {
     Optional<ElectionProvider> detected;
     try {
       detected = StoreChoice.choose(spelt, database, inPod, Elections::providers);
-    } catch (StartupException e) {
+    } catch (StartupException _) {
       return; // No instance can be running with these properties.
     }
     if (detected.isPresent() && !detected.get().name().equals(store)) {

@@ -1,9 +1,9 @@
 package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
-import io.primacy.election.service.internal.config.MisplacedKeys;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.Nearest;
+import io.primacy.election.service.internal.config.MisplacedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.internal.Excerpt;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.spring.internal.StartupException;
 import java.sql.Connection;
@@ -301,7 +301,7 @@ public final class StoreChoice {
       }
       try {
         return store.found.map(sql -> sql.inDatabaseOf(database));
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         // The data source belongs to another kind of database, so try the next store.
       }
     }
@@ -315,7 +315,7 @@ public final class StoreChoice {
             "a database", "", url -> true, List.of(), type -> Optional.empty());
     try {
       return Optional.of(new ApplicationDataSource(database, anyDatabase).login().url());
-    } catch (IllegalArgumentException | BackendException e) {
+    } catch (IllegalArgumentException | BackendException _) {
       return Optional.empty();
     }
   }
@@ -337,7 +337,7 @@ public final class StoreChoice {
   public static String product(DataSource database) {
     try (Connection connection = database.getConnection()) {
       return connection.getMetaData().getDatabaseProductName();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return "";
     }
   }

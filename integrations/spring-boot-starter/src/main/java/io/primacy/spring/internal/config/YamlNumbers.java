@@ -65,7 +65,7 @@ final class YamlNumbers {
           lines.offsetByCodePoints(lines.startsWith("\uFEFF") ? 1 : 0, location.getColumn());
       Matcher value = UNQUOTED_VALUE.matcher(lines.substring(start));
       return value.lookingAt() ? Optional.of(value.group(1)) : Optional.empty();
-    } catch (IOException | UncheckedIOException | IndexOutOfBoundsException e) {
+    } catch (IOException | UncheckedIOException | IndexOutOfBoundsException _) {
       return Optional.empty(); // The file has changed since Spring read it.
     }
   }

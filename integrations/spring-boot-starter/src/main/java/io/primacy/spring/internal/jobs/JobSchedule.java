@@ -128,7 +128,7 @@ public sealed interface JobSchedule {
       try {
         Instant next = local.isPresent() ? local.get().next(after) : trigger.nextExecution(context);
         return next == null ? NEVER : next.toEpochMilli();
-      } catch (DateTimeException | ArithmeticException e) {
+      } catch (DateTimeException | ArithmeticException _) {
         return NEVER; // Beyond the last year that Java knows.
       }
     }

@@ -52,7 +52,7 @@ final class KeepAlive {
       while (tasks > 0 && !isClosed) {
         wait();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

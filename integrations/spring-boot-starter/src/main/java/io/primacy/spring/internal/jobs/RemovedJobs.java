@@ -64,7 +64,7 @@ final class RemovedJobs {
         Internals.administration(elections)
             .jobs(leadership.election())
             .thenCompose(this::unscheduleRemoved)
-            .whenComplete((done, failure) -> {
+            .whenComplete((_, failure) -> {
               // If this instance has jobs, JobRunner already logs the same failure.
               if (failure != null && isFirst && localJobs.get().isEmpty() && leadership.isHeld()) {
                 LOG.log(

@@ -44,7 +44,7 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
   }
 
   void whenDone(Runnable action) {
-    done.whenComplete((value, cancellation) -> action.run());
+    done.whenComplete((_, cancellation) -> action.run());
   }
 
   @Override

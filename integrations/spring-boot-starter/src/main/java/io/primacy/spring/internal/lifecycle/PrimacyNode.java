@@ -57,7 +57,7 @@ public final class PrimacyNode implements SmartLifecycle, DisposableBean {
           && !context.isClosed()) {
         opened.close();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -131,9 +131,9 @@ public final class TransactionEnd implements TransactionSynchronization {
     released.clear();
     try {
       CompletableFuture.allOf(confirmations).get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       LOG.log(
           Level.WARNING,
           "The store has not confirmed the release of a transaction's locks, so their keys may"

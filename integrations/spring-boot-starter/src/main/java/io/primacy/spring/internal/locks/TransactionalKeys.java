@@ -79,7 +79,7 @@ final class TransactionalKeys {
           try {
             lockWithin(deadline - System.nanoTime());
             return;
-          } catch (InterruptedException e) {
+          } catch (InterruptedException _) {
             wasInterrupted = true;
           }
         }

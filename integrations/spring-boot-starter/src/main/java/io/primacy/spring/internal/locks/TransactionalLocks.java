@@ -54,7 +54,7 @@ public final class TransactionalLocks implements Locks {
         lock.ifPresent(HeldLock::close);
       }
     });
-    result.whenComplete((lock, failure) -> acquisition.cancel(/* mayInterruptIfRunning= */ false));
+    result.whenComplete((lock, _) -> acquisition.cancel(/* mayInterruptIfRunning= */ false));
     return result;
   }
 

@@ -98,7 +98,7 @@ final class AsyncCalls implements MethodInterceptor {
     }
     JobCall job = origin.job();
     Moved queuedCall = new Moved(origin, new CompletableFuture<>());
-    queuedCall.end().whenComplete((value, failure) -> origin.releaseTicket());
+    queuedCall.end().whenComplete((_, _) -> origin.releaseTicket());
     if (job != null) {
       job.include(queuedCall.end());
     }
@@ -106,8 +106,7 @@ final class AsyncCalls implements MethodInterceptor {
     try {
       Object result = call.proceed();
       if (result instanceof CompletableFuture<?> future) {
-        future.whenComplete(
-            (value, failure) -> origin.releaseTicket()); // A cancelled task never runs.
+        future.whenComplete((_, _) -> origin.releaseTicket()); // A cancelled task never runs.
       }
       return result;
     } catch (Throwable e) {

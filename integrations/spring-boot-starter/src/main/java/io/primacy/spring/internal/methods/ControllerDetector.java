@@ -68,7 +68,7 @@ final class ControllerDetector {
     try {
       request.setAttribute(name, leadership.token(), RequestAttributes.SCOPE_REQUEST);
       request.registerDestructionCallback(name, begin.get(), RequestAttributes.SCOPE_REQUEST);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       // This thread inherited a request that has already completed.
     }
   }
@@ -93,7 +93,7 @@ final class ControllerDetector {
   private static @Nullable Object attribute(@Nullable RequestAttributes request, String name) {
     try {
       return request == null ? null : request.getAttribute(name, RequestAttributes.SCOPE_REQUEST);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       return null; // This thread inherited a request that has already completed.
     }
   }

@@ -312,7 +312,7 @@ public final class LeaderMethods {
           !ending.equals(work)
               || ending.gate().admits(Source.MESSAGE)
               || System.nanoTime() - deadline > 0);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -140,7 +140,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
     return annotations.computeIfAbsent(
         new MethodClassKey(method, type),
-        key -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, beanFactory)));
+        _ -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, beanFactory)));
   }
 
   @Override
@@ -209,10 +209,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     if (result instanceof CompletionStage<?> stage) {
       try {
         return stage.toCompletableFuture();
-      } catch (UnsupportedOperationException e) {
+      } catch (UnsupportedOperationException _) {
         // A CompletionStage need not support the conversion, so mirror its end in a new future.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        stage.handle((value, failure) ->
+        stage.handle((_, failure) ->
             failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
         return ended;
       }

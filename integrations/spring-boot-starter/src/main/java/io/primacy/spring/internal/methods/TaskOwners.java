@@ -206,7 +206,7 @@ public final class TaskOwners
       return Optional.of(
           AopUtils.selectInvocableMethod(found.method(), beans.getBean(found.bean()).getClass())
               .getDeclaringClass());
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       return Optional.empty(); // Spring cannot call it either.
     }
   }

@@ -46,7 +46,7 @@ final class UnfinishedWork {
     Entry entry = new Entry(method, work);
     entries.add(entry);
     if (work instanceof CompletableFuture<?> completable) {
-      completable.whenComplete((value, failure) -> entries.remove(entry));
+      completable.whenComplete((_, _) -> entries.remove(entry));
     } else {
       // Other futures have no completion callback, so finished entries are purged here.
       entries.removeIf(each -> each.work.isDone());

@@ -58,7 +58,7 @@ final class DataSources {
         if (getter != null && getter.invoke(source) instanceof String url) {
           return Optional.of(withoutOptions(url));
         }
-      } catch (ReflectiveOperationException | RuntimeException e) {
+      } catch (ReflectiveOperationException | RuntimeException _) {
         // The getter is not accessible, or the data source is not configured yet.
       }
     }
@@ -94,7 +94,7 @@ final class DataSources {
     }
     try {
       return wrapper.isWrapperFor(type) ? wrapper.unwrap(type) : null;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return null;
     }
   }

@@ -102,7 +102,9 @@ final class FenceSetup {
     return state == State.READY;
   }
 
-  /** Returns the fence of an election. Its name is stored in the database, so it must never change. */
+  /**
+   * Returns the fence of an election. Its name is stored in the database, so it must never change.
+   */
   JdbcFence fenceOf(Elections elections, String election) {
     String name = elections.originalNamespace() + "/" + election;
     if (name.length() > MAX_NAME_LENGTH) {

@@ -49,7 +49,7 @@ final class LostConnection {
       }
       Pools.abort(connection);
       return true;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return false; // It may still be open, so it needs its rollback.
     }
   }

@@ -249,7 +249,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
     Connection connection;
     try {
       connection = holder().getConnection();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return false; // Throwing from this listener would prevent the rollback.
     }
     if (!LostConnection.isLost(connection)) {

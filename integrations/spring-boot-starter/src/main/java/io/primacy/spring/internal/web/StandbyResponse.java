@@ -42,7 +42,7 @@ public final class StandbyResponse implements HandlerExceptionResolver, Ordered 
       response.setHeader("Retry-After", RETRY_AFTER_SECONDS);
       response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
       return new ModelAndView();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return null; // The client is gone. Spring reports the original exception.
     }
   }

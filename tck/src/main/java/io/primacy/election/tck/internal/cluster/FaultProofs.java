@@ -65,7 +65,7 @@ public final class FaultProofs {
       case RESET_CONNECTIONS, SILENCE_CONNECTIONS, DRIP ->
           Optional.of(Fault.LOSE_REQUESTS).filter(supported::contains);
       case FREEZE_ONE_SERVER ->
-          Optional.of(fault).filter(any -> !servers.perServerFaults().isEmpty());
+          Optional.of(fault).filter(_ -> !servers.perServerFaults().isEmpty());
       // The rules that use these faults verify the effect themselves.
       case STOP_ONE_SERVER, POWER_OFF_ONE_SERVER, FILL_DISKS, COUNT_REQUESTS -> Optional.empty();
       case COMPACT_LOG -> Optional.empty(); // Compaction is invisible to clients.

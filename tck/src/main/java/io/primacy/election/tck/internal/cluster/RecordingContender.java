@@ -48,7 +48,7 @@ public final class RecordingContender implements Contender {
 
   /** Returns the reason of the last {@code revoked} callback. */
   public Optional<EndReason> lastReason() {
-    return reasons.isEmpty() ? Optional.empty() : Optional.of(reasons.get(reasons.size() - 1));
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(reasons.getLast());
   }
 
   /** Returns the number of {@code revoked} callbacks. */

@@ -60,7 +60,7 @@ public final class HistoryChecker {
           if (event.kind() == Kind.FAULT_BEGAN || event.kind() == Kind.FAULT_ENDED) {
             faults.add(event);
           } else {
-            elections.computeIfAbsent(event.election(), e -> new ArrayList<>()).add(event);
+            elections.computeIfAbsent(event.election(), _ -> new ArrayList<>()).add(event);
           }
         });
     return elections.values().stream()

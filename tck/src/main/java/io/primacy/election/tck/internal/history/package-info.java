@@ -1,8 +1,8 @@
 /**
  * Records what happens in elections across several processes, and checks the record afterwards.
  *
- * <p>Each process appends its {@linkplain io.primacy.election.tck.internal.history.Event events} to a {@link
- * io.primacy.election.tck.internal.history.HistoryFile}. {@link
+ * <p>Each process appends its {@linkplain io.primacy.election.tck.internal.history.Event events} to
+ * a {@link io.primacy.election.tck.internal.history.HistoryFile}. {@link
  * io.primacy.election.tck.internal.history.HistoryChecker} reads the merged events and reports the
  * properties that they violate. {@code docs/internals/testing.md} lists the properties.
  *

@@ -37,11 +37,15 @@ public final class PickListener implements LauncherDiscoveryListener {
   private static Optional<Pick> toPick(DiscoverySelector selector) {
     return switch (selector) {
       case ClassSelector testClass -> Optional.of(new Pick(testClass.getClassName(), "", ""));
-      case MethodSelector test -> Optional.of(new Pick(test.getClassName(), "", test.getMethodName()));
+      case MethodSelector test ->
+          Optional.of(new Pick(test.getClassName(), "", test.getMethodName()));
       case NestedClassSelector chapter ->
           nestedPick(chapter.getEnclosingClassNames().getFirst(), chapter.getNestedClassName(), "");
       case NestedMethodSelector rule ->
-          nestedPick(rule.getEnclosingClassNames().getFirst(), rule.getNestedClassName(), rule.getMethodName());
+          nestedPick(
+              rule.getEnclosingClassNames().getFirst(),
+              rule.getNestedClassName(),
+              rule.getMethodName());
       case UniqueIdSelector unique -> {
         UniqueId id = unique.getUniqueId();
         // Strip the declaring class and the parameter list, leaving the method name.

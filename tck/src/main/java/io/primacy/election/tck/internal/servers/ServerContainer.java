@@ -127,7 +127,7 @@ public final class ServerContainer implements ManagedServer {
       } catch (SocketTimeoutException waitsForARequest) {
         return isRunning(); // The address of a container that has just exited is silent, too.
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -201,7 +201,7 @@ public final class ServerContainer implements ManagedServer {
       if (!copy.awaitCompletion(ENGINE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("The container engine did not deliver all output of " + this);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("Interrupted while saving the output of " + this);
     }

@@ -74,7 +74,7 @@ public final class ServerProcess implements ManagedServer {
 
   public int port(String purpose) {
     synchronized (ports) {
-      return ports.computeIfAbsent(purpose, key -> FreePorts.one());
+      return ports.computeIfAbsent(purpose, _ -> FreePorts.one());
     }
   }
 
@@ -103,7 +103,7 @@ public final class ServerProcess implements ManagedServer {
     try (Socket probe = new Socket()) {
       probe.connect(address(), PROBE_TIMEOUT_MILLIS);
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

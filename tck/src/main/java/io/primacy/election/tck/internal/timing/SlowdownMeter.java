@@ -163,8 +163,7 @@ public final class SlowdownMeter implements LoadMeter {
     long runnableTime = 1;
     long cpuTime = 1;
     // The next sample may be overdue, which also counts as a stall.
-    long stalledTime =
-        Math.max(0, end - samples.get(samples.size() - 1).end() - PAUSE_NANOS - MAX_WORK_NANOS);
+    long stalledTime = Math.max(0, end - samples.getLast().end() - PAUSE_NANOS - MAX_WORK_NANOS);
     for (Sample sample : samples) {
       if (end - sample.end() < period) {
         runnableTime += sample.runnableTime();

@@ -64,7 +64,7 @@ public final class FreePorts {
   public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.isBound();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -97,7 +97,7 @@ public final class FreePorts {
     // Files.lines is buffered, which matters because this /proc file must be read in one call.
     try (Stream<String> lines = Files.lines(EPHEMERAL_RANGE_FILE)) {
       return Range.outside(lines.findFirst().orElse(""));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Range.DEFAULT;
     }
   }

@@ -183,7 +183,7 @@ public final class TcpProxy implements AutoCloseable {
       }
       try {
         connect(client);
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The server is down. The client notices that its connection is closed.
         client.close();
       }
@@ -262,7 +262,7 @@ public final class TcpProxy implements AutoCloseable {
       while (holdsRequests) {
         try {
           holdLock.wait();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           throw new InterruptedIOException("The proxy was interrupted");
         }
@@ -296,7 +296,7 @@ public final class TcpProxy implements AutoCloseable {
         () -> {
           try {
             body.run();
-          } catch (IOException e) {
+          } catch (IOException _) {
             // One side has closed the connection.
           }
         });
@@ -305,7 +305,7 @@ public final class TcpProxy implements AutoCloseable {
   private static void closeQuietly(Socket socket) {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is closed anyway.
     }
   }

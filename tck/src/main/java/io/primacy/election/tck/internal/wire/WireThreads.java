@@ -25,7 +25,7 @@ public final class WireThreads {
     try {
       TimeUnit.NANOSECONDS.sleep(nanos);
       return true;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

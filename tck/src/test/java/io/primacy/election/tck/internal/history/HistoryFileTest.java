@@ -140,7 +140,7 @@ class HistoryFileTest {
     assertThat(events.size()).as(() -> events.size() + " are kept").isGreaterThanOrEqualTo(3);
     assertThat(events.size()).as(() -> events.size() + " are kept").isLessThan(500);
     assertEquals(Kind.HELD, events.get(events.size() - 2).kind());
-    assertEquals(Kind.NOT_HELD, events.get(events.size() - 1).kind());
+    assertEquals(Kind.NOT_HELD, events.getLast().kind());
   }
 
   @Test

@@ -60,7 +60,7 @@ final class CommitChecker implements FaultyStore.CommitListener {
     }
     checker.issued(election, after.epoch());
     Holder next = after.holder().get();
-    String cause = after.transitions().get(after.transitions().size() - 1).cause().word();
+    String cause = after.transitions().getLast().cause().word();
     Optional<String> last =
         before
             .holder()

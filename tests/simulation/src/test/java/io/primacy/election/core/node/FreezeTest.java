@@ -53,8 +53,7 @@ class FreezeTest {
         passQuickly(5_000);
         leadership = node.election("ledger").leadership().orElseThrow();
       }
-      assertEquals(
-          "granted " + leadership.token(), told.get(told.size() - 1), "frozen after " + readings);
+      assertEquals("granted " + leadership.token(), told.getLast(), "frozen after " + readings);
       for (int i = 0; i + 1 < told.size(); i += 2) {
         assertEquals(told.get(i).replace("granted", "revoked"), told.get(i + 1), told.toString());
       }

@@ -113,7 +113,7 @@ final class LockSimulation {
   }
 
   private ReplicatedDatabase.Server primary() {
-    return database.all.get(database.all.size() - 1);
+    return database.all.getLast();
   }
 
   /** Returns the first violation. */

@@ -112,7 +112,7 @@ class LoggerFailureTest {
 
     private void requireTold(String what) {
       assertThat(told).as(thrown).isNotEmpty();
-      assertEquals(what, told.get(told.size() - 1), thrown);
+      assertEquals(what, told.getLast(), thrown);
     }
   }
 }

@@ -227,7 +227,7 @@ final class MoveSimulation {
     process.machine.schedule(
         scheduler.delay(LEASE / 8),
         () -> {
-          RecordKey key = scheduler.chance(0.5) ? keys.get(keys.size() - 1) : any(keys);
+          RecordKey key = scheduler.chance(0.5) ? keys.getLast() : any(keys);
           client.increment(key, () -> count(process, client, keys));
         });
   }

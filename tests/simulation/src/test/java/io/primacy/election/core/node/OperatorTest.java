@@ -265,7 +265,7 @@ class OperatorTest {
 
   private ElectionView.Transition lastChange() {
     var all = leader.election("ledger").view().orElseThrow().transitions();
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   @Test
@@ -338,7 +338,7 @@ class OperatorTest {
     cluster.runFor(4 * Simulation.LEASE);
     assertThat(other.election("ledger").leadership()).isPresent();
     ElectionView view = other.election("ledger").view().orElseThrow();
-    long gap = view.transitions().get(view.transitions().size() - 1).gapMillis().orElseThrow();
+    long gap = view.transitions().getLast().gapMillis().orElseThrow();
     assertThat(gap).isGreaterThanOrEqualTo(Duration.ofNanos(4 * Simulation.LEASE).toMillis());
     assertNull(cluster.checker.violation());
   }
@@ -361,7 +361,7 @@ class OperatorTest {
 
     assertThat(leader.election("ledger").leadership()).isPresent();
     ElectionView view = leader.election("ledger").view().orElseThrow();
-    long gap = view.transitions().get(view.transitions().size() - 1).gapMillis().orElseThrow();
+    long gap = view.transitions().getLast().gapMillis().orElseThrow();
     long leases = Duration.ofMillis(gap).toNanos() / Simulation.LEASE;
     assertThat(leases).as(leases + " leases").isGreaterThanOrEqualTo(49).isLessThanOrEqualTo(54);
   }

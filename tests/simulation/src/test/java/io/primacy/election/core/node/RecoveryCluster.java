@@ -90,7 +90,7 @@ final class RecoveryCluster {
     public void granted(Leadership granted) {
       leadership = granted;
       long token = granted.token().value();
-      if (granted.isHeld() && !tokens.isEmpty() && token <= tokens.get(tokens.size() - 1)) {
+      if (granted.isHeld() && !tokens.isEmpty() && token <= tokens.getLast()) {
         violation = Optional.of("token " + token + " after " + tokens);
       }
       if (granted.isHeld()) {
@@ -131,7 +131,7 @@ final class RecoveryCluster {
   }
 
   Server newest() {
-    return servers.all.get(servers.all.size() - 1);
+    return servers.all.getLast();
   }
 
   /** Cuts a server off from all processes. */

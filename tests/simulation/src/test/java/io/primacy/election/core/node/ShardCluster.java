@@ -253,7 +253,7 @@ final class ShardCluster {
             .map(member -> member.owned().count())
             .sorted()
             .toList();
-    return allOwned() && sizes.get(sizes.size() - 1) - sizes.get(0) <= 1;
+    return allOwned() && sizes.getLast() - sizes.get(0) <= 1;
   }
 
   /** The node that leads the election of the group. */

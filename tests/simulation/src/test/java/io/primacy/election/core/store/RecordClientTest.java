@@ -58,7 +58,7 @@ class RecordClientTest {
   }
 
   private Optional<String> last() {
-    return seen.get(seen.size() - 1);
+    return seen.getLast();
   }
 
   private void followAndWrite(String content) {

@@ -76,7 +76,7 @@ public record AdvisoryLockLibrary(String name, boolean hasTimeouts) implements E
         lead(statement);
       } catch (SQLException e) {
         System.err.println("The connection of the advisory lock has ended: " + e);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

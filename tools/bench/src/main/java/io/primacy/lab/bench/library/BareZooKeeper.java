@@ -74,7 +74,7 @@ public final class BareZooKeeper {
       try {
         writer.close();
         reader.close();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt(); // The server expires the sessions.
       }
     }
@@ -102,14 +102,14 @@ public final class BareZooKeeper {
         try {
           client.setData(NODE, CONTENT, -1);
           writes.incrementAndGet();
-        } catch (KeeperException e) {
+        } catch (KeeperException _) {
           // The server is restarting. The client reconnects by itself.
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           return;
         }
         try {
-          Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
+          Thread.sleep(PAUSE);
+        } catch (InterruptedException _) {
           return;
         }
       }
@@ -127,7 +127,7 @@ public final class BareZooKeeper {
       try {
         thread.join();
         client.close();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt(); // The server expires the session.
       }
     }

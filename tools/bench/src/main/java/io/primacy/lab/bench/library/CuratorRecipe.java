@@ -117,7 +117,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
                 public void takeLeadership(CuratorFramework client) {
                   try {
                     leadUntilInterrupted();
-                  } catch (InterruptedException e) {
+                  } catch (InterruptedException _) {
                     // Returning is how a listener gives up the leadership.
                   }
                 }
@@ -134,7 +134,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
           throw new TimeoutException(
               "ZooKeeper has not recorded candidate " + selector.getId() + " within " + LIMIT);
         }
-        Thread.sleep(POLLING.toMillis());
+        Thread.sleep(POLLING);
       }
     }
 
@@ -191,7 +191,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
         } finally {
           mutex.release();
         }
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         // The candidate has left.
       } catch (Exception e) {
         recorded.completeExceptionally(e);

@@ -154,7 +154,7 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
             lead(lock.get());
           }
         } while (!left.await(RETRY.toMillis(), TimeUnit.MILLISECONDS));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }
@@ -172,7 +172,7 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
     private Optional<SimpleLock> extended(SimpleLock lock) {
       try {
         return lock.extend(session, Duration.ZERO);
-      } catch (LockException e) {
+      } catch (LockException _) {
         return Optional.empty();
       }
     }

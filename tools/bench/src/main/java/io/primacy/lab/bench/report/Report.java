@@ -134,7 +134,7 @@ public final class Report {
         Figure figure = line.figure();
         tables
             .computeIfAbsent(
-                title, key -> new Table("using", "lease#", "median#", "range#", "result"))
+                title, _ -> new Table("using", "lease#", "median#", "range#", "result"))
             .row(line.name(), line.lease(), figure.median(), range(figure), line.verdict());
       }
       tables.forEach((heading, table) ->

@@ -116,7 +116,7 @@ public record Result(
             .map(line -> line.substring(line.indexOf(':') + 1).strip())
             .findFirst()
             .orElse(System.getProperty("os.arch"));
-      } catch (IOException e) {
+      } catch (IOException _) {
         return System.getProperty("os.arch");
       }
     }

@@ -7,9 +7,9 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.Registration;
-import io.primacy.election.tck.internal.history.Event.Kind;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.cluster.TestNode;
+import io.primacy.election.tck.internal.history.Event.Kind;
 import io.primacy.election.tck.internal.rules.Rule;
 import java.util.List;
 import java.util.Optional;
@@ -252,6 +252,6 @@ public class CallbackRules {
   }
 
   private static Optional<ElectionView> last(List<ElectionView> seen) {
-    return seen.isEmpty() ? Optional.empty() : Optional.of(seen.get(seen.size() - 1));
+    return seen.isEmpty() ? Optional.empty() : Optional.of(seen.getLast());
   }
 }

@@ -218,7 +218,7 @@ public class OperatorRules {
 
     cluster.awaitLeader(b);
     List<ElectionView.Transition> all = b.view().orElseThrow().transitions();
-    ElectionView.Transition last = all.get(all.size() - 1);
+    ElectionView.Transition last = all.getLast();
     assertEquals("handover", last.cause(), "The cause");
     assertEquals(Optional.of(TestNode.OPERATOR), last.by(), "The author");
     assertEquals(Optional.of(a.name()), last.from(), "The old leader");

@@ -8,9 +8,9 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Leadership;
-import io.primacy.election.tck.internal.history.Event.Kind;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.cluster.TestNode;
+import io.primacy.election.tck.internal.history.Event.Kind;
 import io.primacy.election.tck.internal.rules.Rule;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -174,7 +174,7 @@ final class CallHistory {
     calls.set(index, call);
     openCalls--;
     if (call.version() > newestVersion(call.key())) {
-      newVersions.computeIfAbsent(call.key(), any -> new ArrayList<>()).add(call);
+      newVersions.computeIfAbsent(call.key(), _ -> new ArrayList<>()).add(call);
     }
     return call;
   }

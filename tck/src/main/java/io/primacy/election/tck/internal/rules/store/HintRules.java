@@ -250,7 +250,7 @@ public class HintRules {
             KEY,
             version -> {
               CompletionStage<?> read = b.sendRead(KEY);
-              read.whenComplete((record, failure) -> finished.add(read));
+              read.whenComplete((record, _) -> finished.add(read));
             });
     b.read(KEY);
 

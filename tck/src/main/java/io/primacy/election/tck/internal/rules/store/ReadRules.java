@@ -99,7 +99,7 @@ public class ReadRules {
     client
         .backend()
         .read(KEY)
-        .whenComplete((found, failure) -> {
+        .whenComplete((found, _) -> {
           if (!isDone.get()) {
             cluster.execute(() -> keepReading(cluster, client, isDone));
           }

@@ -79,9 +79,11 @@ final class StalenessProbes {
             .sendWrite(key, 0, Client.PROBE_VALUE)
             .thenAccept(outcome -> {
               switch (outcome) {
-                case WriteOutcome.Conflict(var current) -> check("A conflict of " + key, current, version);
-                case WriteOutcome.Committed _ -> violations.add(
-                    "A write created %s, which exists with version %d".formatted(key, version));
+                case WriteOutcome.Conflict(var current) ->
+                    check("A conflict of " + key, current, version);
+                case WriteOutcome.Committed _ ->
+                    violations.add(
+                        "A write created %s, which exists with version %d".formatted(key, version));
                 case WriteOutcome.Unknown _ -> {}
               }
             })
