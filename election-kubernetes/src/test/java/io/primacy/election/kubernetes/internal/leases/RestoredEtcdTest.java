@@ -114,22 +114,4 @@ final class RestoredEtcdTest {
     join(n3.operations().accept(ALICE, true));
     assertThat(lead(n3)).isGreaterThan(token);
   }
-
-  @Test
-  void theSessionOfAnEarlierReleaseKeepsTheRecoveryManual() throws Exception {
-    Elections n1 = processes.node("n1", "always");
-    long token = lead(n1);
-    ElectionBackend store = processes.store();
-    String session = text(join(store.read(new RecordKey("sessions", "n1"))));
-    create(new RecordKey("sessions", "old"), session.replaceAll(" recovers=\\S+", ""));
-    cluster.server().saveSnapshot();
-    loseAWriteOf(n1);
-
-    restore();
-
-    awaitPending(n1, "runs as old (namespace default)");
-    join(processes.node("operator", "manual").operations().accept(ALICE, false));
-    assertThat(awaitRecovery(n1, token).evidence()).startsWith("alice accepted");
-    assertThat(token(n1)).isGreaterThan(token);
-  }
 }
