@@ -26,7 +26,7 @@ final class Formats {
   /** The newest format that this release reads. */
   static final int NEWEST = 2;
 
-  /** The format of the first release, which every voter reads. */
+  /** The oldest format, which every voter reads. */
   static final int OLDEST = 2;
 
   private static final byte[] ANNOUNCEMENT_KEY = Util.stringToBytes("format");

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class MetadataTest {
 
   private static final Address A = ExtendedUUID.randomUUID("a");
-  private static final Address B = ExtendedUUID.randomUUID("b");
 
   @TempDir Path directory;
 

@@ -26,7 +26,7 @@ final class PgjdbcVersion {
     if (NAME.equals(driver.getDriverName())
         && TOO_OLD.matcher(driver.getDriverVersion()).matches()) {
       throw new SQLFeatureNotSupportedException(
-          ("The fence's data source uses pgJDBC %s, which cannot abort a connection on this version of Java. Set org.postgresql:postgresql to 42.7.6 or later in your build.")
+          "The fence's data source uses pgJDBC %s, which cannot abort a connection on this version of Java. Set org.postgresql:postgresql to 42.7.6 or later in your build."
               .formatted(driver.getDriverVersion()),
           "0A000");
     }

@@ -204,8 +204,8 @@ final class MysqlTransactionsTest {
     }
   }
 
-  /* DDL commits the transaction, so that the guard at its beginning has ended. An earlier version
-  then enters without ending the connection. */
+  /* DDL commits the transaction, so that the guard at its beginning has ended. The token
+  then rises although the connection stays open. */
   @Test
   void aTransactionIsCheckedAgainBeforeItsCommit() throws Exception {
     try (Instance instance = start(server.url())) {
