@@ -44,7 +44,7 @@ class ExecWithoutCgroupTest {
 
   @AutoClose private static final PostgresServer server = PostgresServer.start();
 
-  private enum Ending {
+  enum Ending {
     STOP,
     NODE_KILLED,
     NODE_FROZEN,

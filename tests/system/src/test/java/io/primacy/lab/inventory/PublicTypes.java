@@ -88,12 +88,11 @@ final class PublicTypes {
               .map(file -> classes.relativize(file).toString())
               .filter(file -> file.endsWith(".class") && !file.endsWith("-info.class"))
               .map(file -> file.replaceFirst("\\.class$", "").replace(File.separatorChar, '.'))
-              .filter(name -> !name.contains(".internal."))
               .toList();
       if (names.isEmpty()) {
         throw new IllegalStateException(classes + " has no classes: build this module first");
       }
-      return names;
+      return names.stream().filter(name -> !name.contains(".internal.")).toList();
     }
   }
 

@@ -2,7 +2,6 @@ package io.primacy.election.kubernetes.internal.leases;
 
 import static io.primacy.election.kubernetes.Stores.join;
 import static io.primacy.election.kubernetes.Stores.text;
-import static io.primacy.election.kubernetes.internal.leases.RecoveringNodes.awaitPending;
 import static io.primacy.election.kubernetes.internal.leases.RecoveringNodes.awaitRecovery;
 import static io.primacy.election.kubernetes.internal.leases.RecoveringNodes.lead;
 import static io.primacy.election.kubernetes.internal.leases.RecoveringNodes.token;
@@ -17,7 +16,6 @@ import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Elections;
 import io.primacy.election.LastRecovery;
-import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.kubernetes.KubernetesProcesses;
