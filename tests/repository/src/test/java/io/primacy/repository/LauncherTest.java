@@ -190,6 +190,19 @@ class LauncherTest {
         .contains("-XX:SharedArchiveFile=" + directory.resolve("cache/" + archive + ".jsa"));
   }
 
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({
+    "status, 1",
+    "exec job --once -- backup, 1",
+    "exec ledger -- server --once, 4",
+    "run, 4"
+  })
+  void onlyLongRunningNodesUseTheOptimizingCompiler(String command, int level) throws Exception {
+    assertThat(optionsWith("", launcher.toString(), command))
+        .contains("-XX:TieredStopAtLevel=" + level);
+  }
+
   @Test
   @Tag("slow")
   void optionsThatTuneTheDefaultCollectorKeepIt() throws Exception {
