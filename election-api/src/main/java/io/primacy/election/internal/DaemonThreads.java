@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.ThreadFactory;
 
 /** Creates daemon threads that log their uncaught exceptions. */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class DaemonThreads {
 
   private DaemonThreads() {}

@@ -1,7 +1,6 @@
 package io.primacy.election.internal;
 
 /** Shortens long text, to keep messages readable. */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Excerpt {
 
   private static final int MAX_LENGTH = 200;

@@ -11,7 +11,6 @@ import java.util.List;
  * know about a proxy that comes from JAVA_TOOL_OPTIONS or the operating system, and the client
  * library's own error blames the server even if only the proxy is unreachable.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class JvmProxy {
 
   private JvmProxy() {}

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Suggests the closest known name for a misspelt one. */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Nearest {
 
   private Nearest() {}

@@ -4,7 +4,6 @@ import java.net.URL;
 import java.util.regex.Pattern;
 
 /** Hides the passwords in URLs and settings. If in doubt, it hides too much. */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Secrets {
 
   private static final String KEY = "((?:password\\d?|passwd|pwd|secret|\\bauth)=)";

@@ -9,7 +9,6 @@ import java.nio.file.Path;
  * Reads files that are expected to be small. A setting can name a disk image or a log by mistake,
  * which might not fit into memory.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ShortFile {
 
   private ShortFile() {}

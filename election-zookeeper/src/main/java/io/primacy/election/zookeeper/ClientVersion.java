@@ -1,11 +1,15 @@
 package io.primacy.election.zookeeper;
 
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.resolver.DefaultAddressResolverGroup;
 import io.primacy.election.internal.Library;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.WatchedEvent;
@@ -51,7 +55,7 @@ final class ClientVersion {
       new Library(
               "Netty",
               "io.netty:netty-handler",
-              "4.2 and netty-transport-classes-epoll",
+              "4.2 and netty-transport-native-epoll",
               ClientVersion.class)
           .require(() ->
               List.of(
@@ -59,6 +63,21 @@ final class ClientVersion {
                   DefaultAddressResolverGroup.class,
                   NettyUtils.nioOrEpollSocketChannel()));
     }
+  }
+
+  /**
+   * Returns whether Netty checks a server's host name although the client is configured not to.
+   * Netty 4.2 does so by default, and ZooKeeper does not switch that off.
+   */
+  static boolean ignoresDisabledHostnameCheck(ZKClientConfig config) throws SSLException {
+    return !config.getBoolean("zookeeper.ssl.hostnameVerification", /* defaultValue= */ true)
+        && SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .build()
+                .newEngine(UnpooledByteBufAllocator.DEFAULT)
+                .getSSLParameters()
+                .getEndpointIdentificationAlgorithm()
+            != null;
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.SSLContextAndOptions;
@@ -26,6 +27,9 @@ import org.apache.zookeeper.common.X509Exception;
 record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
 
   private static final Pattern FATAL_ALERT = Pattern.compile("Received fatal alert: (\\w+)");
+
+  private static final String HOSTNAME_ADVICE =
+      ". Netty 4.2 checks the host name despite zookeeper.ssl.hostnameVerification = false. Give the server a certificate for that name, or start Java with -Dio.netty.handler.ssl.defaultEndpointVerificationAlgorithm=NONE";
 
   /**
    * Connects once to each server.
@@ -51,7 +55,14 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
   private Optional<String> handshake(InetSocketAddress server, SSLContextAndOptions tls) {
     int timeoutMillis = Math.toIntExact(Math.max(1, setup.context().callTimeout().toMillis()));
     boolean connected = false;
+    String advice = "";
     try (SSLSocket socket = tls.createSSLSocket()) {
+      if (ClientVersion.ignoresDisabledHostnameCheck(setup.config())) {
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        advice = HOSTNAME_ADVICE;
+      }
       socket.connect(
           new InetSocketAddress(server.getHostString(), server.getPort()), timeoutMillis);
       connected = true;
@@ -64,7 +75,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
       socket.getInputStream().read();
       return Optional.empty();
     } catch (SSLException e) {
-      return Optional.of(describeFailure(e));
+      return Optional.of(describeFailure(e, advice));
     } catch (SocketTimeoutException _) {
       return Optional.empty(); // The server is waiting for a request, or is not responding.
     } catch (IOException _) {
@@ -88,7 +99,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
     }
   }
 
-  private String describeFailure(SSLException failure) {
+  private String describeFailure(SSLException failure, String advice) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
       return "cannot be used: "
@@ -97,7 +108,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
     }
     Matcher alert = FATAL_ALERT.matcher(String.valueOf(failure.getMessage()));
     if (!alert.find()) {
-      return "cannot be used with TLS: " + failure.getMessage();
+      return "cannot be used with TLS: " + failure.getMessage() + advice;
     }
     return "refuses the " + describeClientCertificate() + " (" + alert.group(1) + ")";
   }

@@ -10,6 +10,7 @@ import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.netty.util.Version;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.BackendContext;
@@ -134,6 +135,19 @@ final class TlsTest {
   }
 
   @Test
+  void aHostNameCheckThatNettyInsistsOnIsExplained() throws Exception {
+    String server = keys("unnamed", "CN=x", "-ext", "SAN=DNS:zk1.example.com");
+    boolean isNetty41 =
+        Version.identify().get("netty-handler").artifactVersion().startsWith("4.1.");
+
+    String problem = problemWith(server, "client.zookeeper.ssl.hostnameVerification", "false");
+
+    assertThat(problem.contains("defaultEndpointVerificationAlgorithm=NONE"))
+        .as(problem)
+        .isNotEqualTo(isNetty41);
+  }
+
+  @Test
   void theIdentityOfACertificateIsItsSubjectInJavasFormat() throws Exception {
     try (var backend = open(mail, Nodes.CALL_TIMEOUT)) {
       committed(write(backend, "identity", 0, "one"));
@@ -149,7 +163,7 @@ final class TlsTest {
   }
 
   /** What a client says about a server with this certificate. */
-  private static String problemWith(String server) throws Exception {
+  private static String problemWith(String server, String... more) throws Exception {
     KeyStore keys = KeyStore.getInstance(new File(server), PASSWORD.toCharArray());
     KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
     managers.init(keys, PASSWORD.toCharArray());
@@ -167,17 +181,18 @@ final class TlsTest {
           });
       accepting.start();
       String address = "127.0.0.1:" + listener.getLocalPort();
+      List<String> settings =
+          new ArrayList<>(
+              List.of(
+                  "tls",
+                  "true",
+                  "tls-truststore",
+                  trustOf(server),
+                  "tls-truststore-password",
+                  PASSWORD));
+      settings.addAll(List.of(more));
       BackendContext context =
-          Nodes.context(
-              address,
-              "test",
-              Nodes.CALL_TIMEOUT,
-              "tls",
-              "true",
-              "tls-truststore",
-              trustOf(server),
-              "tls-truststore-password",
-              PASSWORD);
+          Nodes.context(address, "test", Nodes.CALL_TIMEOUT, settings.toArray(String[]::new));
       try {
         return new TlsProbe(ClientSetup.of(context), slow -> {}).run().orElse("no problem");
       } finally {

@@ -127,6 +127,16 @@ final class ZookeeperSettingsTest {
   }
 
   @Test
+  void aListedAddressStandsForItsHostNameUnlessTheUserSaysOtherwise() {
+    String key = "zookeeper.sasl.client.allowReverseDnsLookup";
+    var usual = Nodes.context("127.0.0.1:2181", "test", Nodes.CALL_TIMEOUT);
+    var own = Nodes.context("127.0.0.1:2181", "test", Nodes.CALL_TIMEOUT, "client." + key, "false");
+
+    assertEquals("true", ZookeeperSettings.clientConfig(usual).getProperty(key));
+    assertEquals("false", ZookeeperSettings.clientConfig(own).getProperty(key));
+  }
+
+  @Test
   void keyStoresWithoutTlsAreRefused() {
     var failure =
         assertThrows(

@@ -16,7 +16,6 @@ import java.util.Optional;
  * synchronous standby, so that no version is reused if a commit is missing after all. Each raise
  * leaves a <i>note</i> in the store that describes it. This class is public only for those stores.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden.
 public final class VersionRaises {
 
   /** One atomic change: store the note, and put all present and future versions above the floor. */

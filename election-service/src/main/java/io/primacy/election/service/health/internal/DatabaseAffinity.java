@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
  *
  * <p>Each server has its own thread; one event loop owns all state.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class DatabaseAffinity implements AutoCloseable {
 
   /** The name under which the database appears in the list of health checks. */

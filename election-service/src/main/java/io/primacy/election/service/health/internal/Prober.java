@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * result is ignored. While it hangs, each interval counts as one more failure, and no further call
  * starts. Everything except the call itself runs on the event loop.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Prober<T> {
 
   /** The repeated call. It may block, and is interrupted after the timeout. */

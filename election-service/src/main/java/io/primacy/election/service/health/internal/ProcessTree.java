@@ -8,7 +8,6 @@ import java.util.List;
  * time, so a process that reuses the id is not affected. Descendants whose parent has ended are not
  * found.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ProcessTree {
 
   private ProcessTree() {}

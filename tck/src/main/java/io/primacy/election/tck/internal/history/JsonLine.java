@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
  * Parses a single-line JSON object that contains only strings and integers, and quotes strings for
  * one.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class JsonLine {
 
   private static final Pattern TEXT = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
