@@ -143,7 +143,7 @@ class DoctorCommandTest {
     "run, payments, '', payments, BAD",
     "run, '', exec, '', BAD",
     "run, '', '', '', NOTE",
-    "'', '', '', payments, NOTE",
+    "'', '', '', payments, GOOD",
     "'', payments, run, '', NOTE",
     "run, payments, run, payments, GOOD",
     "exec, '', '', payments, GOOD",

@@ -18,7 +18,7 @@ class UpgradeTestCommandTest {
 
   @Test
   void aBuildWithoutTheStoreIsRefused() throws IOException {
-    Files.createDirectories(build.resolve("lab/target/dist/lib"));
+    Files.createDirectories(build.resolve("tools/lab/target/dist/lib"));
     Files.createDirectories(build.resolve("election-node/target/dist/backends/postgres"));
     StringWriter errors = new StringWriter();
 
