@@ -19,6 +19,7 @@ class ScriptFailuresTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '#',
+      commentCharacter = '%',
       textBlock =
           """
           grep -q x /dev/null # 1 # line 3 failed with exit code 1: grep -q x /dev/null

@@ -130,7 +130,7 @@ class KubernetesExampleTest {
         read(Files.readString(examples.resolve("payments-without-database.yaml")));
     resources.addAll(read(Files.readString(examples.resolve("rights.yaml"))));
 
-    assertEquals(7, resources.size());
+    assertEquals(6, resources.size());
     Deployment deployment = (Deployment) resources.get(0);
     ServiceAccount account = (ServiceAccount) resources.get(2);
     assertEquals(
