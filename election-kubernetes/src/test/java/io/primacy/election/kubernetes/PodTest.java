@@ -93,7 +93,7 @@ final class PodTest {
         Map.of(
             "KUBERNETES_SERVICE_HOST",
             "127.0.0.1",
-            "KUBERNETES_SERVICE_PORT_HTTPS",
+            "KUBERNETES_SERVICE_PORT",
             Integer.toString(server.port()));
     BackendContext context = Stores.context(Map.of(), CALL_TIMEOUT);
     return new KubernetesBackend(

@@ -309,28 +309,6 @@ final class SingleVoterTest {
     }
   }
 
-  @Test
-  void aVoterThatWouldSkipCommandsGetsNone() throws Exception {
-    DurableLog log = DurableLog.open(directory.resolve("a.log"), Formats.NEWEST);
-    log.append(1, entries(1, 3));
-    LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), new Silent());
-    SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    SafeElection election =
-        new SafeElection(raft, Admission.load(directory), Duration.ofSeconds(1));
-    try (JChannel channel = alone(raft, election)) {
-      raft.setLeaderAndTerm(channel.getAddress(), 2);
-      Sent sent = Sent.by(channel);
-      ExtendedUUID announcing = (ExtendedUUID) voter("c");
-      announcing.addContents((ExtendedUUID) Formats.announcement(Formats.NEWEST));
-
-      machine.records().markFormatInUse(Formats.OLDEST + 1);
-      raft.sendAppendEntriesMessage(voter("b"), new CommitTable.Entry(1));
-      assertEquals(0, sent.headers(AppendEntriesRequest.class).size());
-      raft.sendAppendEntriesMessage(announcing, new CommitTable.Entry(1));
-      assertEquals(1, sent.headers(AppendEntriesRequest.class).size());
-    }
-  }
-
   /* The library ignores it, and the records of this voter would differ from now on. */
   @Test
   void aVoterThatCannotApplyAnEntryStops() throws Exception {

@@ -70,7 +70,7 @@ final class AccessTest {
     Files.writeString(account.resolve("namespace"), "prod\n");
     Files.writeString(account.resolve("ca.crt"), "authority");
     variables.put("KUBERNETES_SERVICE_HOST", "10.0.0.1");
-    variables.put("KUBERNETES_SERVICE_PORT_HTTPS", "443");
+    variables.put("KUBERNETES_SERVICE_PORT", "443");
   }
 
   private Path write(String name, String text) throws IOException {
