@@ -91,10 +91,12 @@ final class LoneVoter implements AutoCloseable {
     }
   }
 
-  /** Lets a peer report its term and its last index, and answer nothing else. */
+  /** Lets a peer introduce itself, report its term and its last index, and answer nothing else. */
   void report(MemberId peer, String position) {
     VoterAddress address = new VoterAddress(peer.id(), "127.0.0.1", voters.port(peer.id()));
-    listen(StaticMembership.ofVoter(address, List.of(address)))
+    Network network = listen(StaticMembership.ofVoter(address, List.of(address)));
+    network.enableIdentityCheck(() -> ""); // It belongs to no cluster yet.
+    network
         .messenger()
         .subscribe(
             LogPosition.SUBJECT,
