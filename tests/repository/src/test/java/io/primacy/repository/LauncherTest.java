@@ -307,7 +307,8 @@ class LauncherTest {
     var _ = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
 
     String maven = Files.readString(tree().resolve("arguments"));
-    assertThat(maven).endsWith("-Dmaven.test.skip=true " + options + " -am package\n");
+    assertThat(maven)
+        .endsWith("-Dmaven.test.skip=true -Dkeep.dist=true " + options + " -am package\n");
   }
 
   @ParameterizedTest

@@ -303,7 +303,8 @@ public final class InstalledBackends {
             "io.primacy.election.internal",
             "io.primacy.election.spi",
             "io.primacy.election.spi.embedded",
-            "io.primacy.election.spi.jdbc");
+            "io.primacy.election.spi.jdbc",
+            "io.primacy.election.spi.jdbc.internal");
 
     /* Shared, so that backends write to this program's log. */
     private static final String LOGGING = "org.slf4j";

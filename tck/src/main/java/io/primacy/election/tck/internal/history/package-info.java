@@ -8,6 +8,8 @@
  *
  * <p>All times are {@link java.lang.System#nanoTime()}. Processes on one Linux kernel share this
  * clock, also in containers. Histories from different machines cannot be merged.
+ *
+ * <p>Start at {@code HistoryChecker}. Uses no other internal package.
  */
 @NullMarked
 package io.primacy.election.tck.internal.history;

@@ -1,4 +1,8 @@
-/** Ports, a TCP proxy and a fuzzer, for the kit and for Primacy's own tests. */
+/**
+ * Ports, a TCP proxy and a fuzzer, for the kit and for Primacy's own tests.
+ *
+ * <p>Start at {@code TcpProxy}. Uses no other internal package.
+ */
 @NullMarked
 package io.primacy.election.tck.internal.wire;
 
