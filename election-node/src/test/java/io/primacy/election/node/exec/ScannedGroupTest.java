@@ -124,7 +124,8 @@ class ScannedGroupTest {
   @Test
   void aStopCommandCountsEvenIfAScanSawItBeforeItWasAdded() throws Exception {
     program("read word");
-    Process stopCommand = shell("read word; " + CHILD, Map.of());
+    // The confirmation closes its input, so it waits for its child instead.
+    Process stopCommand = shell("read word; " + CHILD + "; wait", Map.of());
     group.scan();
     group.add(stopCommand.toHandle());
     StartShell.confirm(stopCommand);
