@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,9 +24,24 @@ public final class Subprocess {
 
   private Subprocess() {}
 
+  /** A failed start that is probably not the program's fault. */
+  public static final class JavaUpdatedException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    private JavaUpdatedException(IOException cause) {
+      // The remedy comes first, because the status shows only the beginning of a failure.
+      super(
+          "Java may have been updated. Restart this process, with -D%s=FORK to survive updates. %s"
+              .formatted(LAUNCH_MECHANISM, cause.getMessage()),
+          cause);
+    }
+  }
+
   /**
-   * Starts a program. If that fails because of a Java update, the exception's message begins with
-   * the remedy.
+   * Starts a program.
+   *
+   * @throws JavaUpdatedException if a Java update seems to prevent that
    */
   public static Process start(ProcessBuilder program) throws IOException {
     STARTING.incrementAndGet();
@@ -39,8 +53,7 @@ public final class Subprocess {
       }
       return process;
     } catch (IOException e) {
-      // The remedy comes first, because the status shows only the beginning of a failure.
-      throw remedy(e).map(remedy -> new IOException(remedy + " " + e.getMessage(), e)).orElse(e);
+      throw suggestsJavaUpdate(e) ? new JavaUpdatedException(e) : e;
     } finally {
       STARTING.decrementAndGet();
     }
@@ -58,14 +71,8 @@ public final class Subprocess {
     }
   }
 
-  /** Returns the remedy for a failed start, or empty if nothing points to a Java update. */
-  public static Optional<String> remedy(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("spawn helper") || isHelperGone()
-        ? Optional.of(
-            "Java may have been updated. Restart this process, with -D"
-                + LAUNCH_MECHANISM
-                + "=FORK to survive updates.")
-        : Optional.empty();
+  private static boolean suggestsJavaUpdate(IOException failure) {
+    return String.valueOf(failure.getMessage()).contains("spawn helper") || isHelperGone();
   }
 
   /*
