@@ -17,9 +17,7 @@ import java.util.concurrent.TransferQueue;
  */
 public final class KubernetesThreads implements Executor {
 
-  /**
-   * The pool for tasks that block. Shared by all stores in this process, like their HTTP clients.
-   */
+  /** The pool for tasks that block, which all stores in this process share. */
   public static final KubernetesThreads SHARED =
       new KubernetesThreads(task -> daemon("kubernetes-client", task));
 

@@ -10,13 +10,10 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,24 +40,10 @@ public final class ApiServer {
   private final TimeSource time;
   private final Duration maxBackoff;
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
-  private final Set<Sent> inFlight = ConcurrentHashMap.newKeySet();
   private final List<Registration> reservedThreads;
   private int usedSlots; // How many of the MAX_CONNECTIONS slots are taken.
   private long backoffEndNanos; // The server has asked us to back off until then.
   private volatile boolean closed;
-
-  /**
-   * A pending response, to a request or a stream, that {@code close} must cancel. Compared by
-   * identity.
-   */
-  private static final class Sent {
-
-    final CompletableFuture<HttpResponse<byte[]>> response;
-
-    Sent(CompletableFuture<HttpResponse<byte[]>> response) {
-      this.response = response;
-    }
-  }
 
   /** A request that is queued or in flight. */
   private static final class Exchange {
@@ -70,8 +53,7 @@ public final class ApiServer {
     final byte @Nullable [] body;
     final long deadline;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
-    @Nullable CompletableFuture<?> pendingResponse;
-    @Nullable SharedHttpClient client; // Set once the request is sent.
+    @Nullable CompletableFuture<?> pendingResponse; // Set once the request is sent.
     @Nullable Registration timer;
     boolean holdsSlot;
 
@@ -93,7 +75,7 @@ public final class ApiServer {
     this.time = time;
     this.maxBackoff = maxBackoff;
     this.backoffEndNanos = time.nanoTime();
-    // SharedHttpClient blocks a thread per request. In case the system runs out of threads, reserve
+    // HttpTransport blocks a thread per request. In case the system runs out of threads, reserve
     // one for ChangeWatch, one for renewing the node's session, and one for the JDK client's tasks.
     this.reservedThreads =
         List.of(KubernetesThreads.SHARED.reserve(2), KubernetesThreads.HTTP.reserve(1));
@@ -154,7 +136,7 @@ public final class ApiServer {
         HttpRequest request = prepared.request().build();
         loop.execute(() -> {
           if (!exchange.answer.isDone()) { // Getting the token may have taken too long.
-            transmit(exchange, request, prepared.httpClient());
+            transmit(exchange, request, prepared.setup());
           }
         });
       } catch (IOException | BackendException | LinkageError e) {
@@ -186,36 +168,22 @@ public final class ApiServer {
     return prepared;
   }
 
-  private void transmit(Exchange exchange, HttpRequest request, SharedHttpClient client) {
+  private void transmit(Exchange exchange, HttpRequest request, HttpTransport.Setup setup) {
     CompletableFuture<HttpResponse<byte[]>> pendingResponse =
-        send(request, client, head -> new LimitedBody(null));
+        link.transport().send(request, setup, _ -> new LimitedBody(null));
     exchange.pendingResponse = pendingResponse;
-    exchange.client = client;
     pendingResponse.whenComplete((response, failure) ->
         loop.execute(() ->
             finish(
                 exchange,
                 () -> {
                   if (failure == null) {
-                    client.recordSuccess();
                     onResponse(exchange, response);
                   } else {
-                    onConnectionFailure(client);
+                    link.requestConfigReload();
                     fail(exchange, failure);
                   }
                 })));
-  }
-
-  private CompletableFuture<HttpResponse<byte[]>> send(
-      HttpRequest request, SharedHttpClient client, BodyHandler<byte[]> body) {
-    CompletableFuture<HttpResponse<byte[]>> pendingResponse = client.send(request, body);
-    Sent tracked = new Sent(pendingResponse);
-    inFlight.add(tracked);
-    pendingResponse.whenComplete((answer, _) -> inFlight.remove(tracked));
-    if (closed) {
-      pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
-    }
-    return pendingResponse;
   }
 
   private void onResponse(Exchange exchange, HttpResponse<byte[]> response) {
@@ -244,9 +212,9 @@ public final class ApiServer {
       finish(
           exchange,
           () -> {
-            if (exchange.pendingResponse != null && exchange.client != null) {
+            if (exchange.pendingResponse != null) {
               exchange.pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
-              onConnectionFailure(exchange.client);
+              link.requestConfigReload();
             }
             fail(exchange, failure);
           });
@@ -280,13 +248,6 @@ public final class ApiServer {
     exchange.answer.completeExceptionally(link.toException(failure));
   }
 
-  private void onConnectionFailure(SharedHttpClient client) {
-    if (!closed) { // Closing aborts the requests, which says nothing about the shared connections.
-      client.recordFailure();
-      link.requestConfigReload();
-    }
-  }
-
   /**
    * Starts a streaming request whose response has one line per event.
    *
@@ -300,7 +261,7 @@ public final class ApiServer {
       try {
         ServerLink.Prepared prepared = link.prepare();
         HttpRequest request = prepared.withPath(path).GET().build();
-        loop.execute(() -> stream(request, prepared.httpClient(), lineConsumer, completion));
+        loop.execute(() -> stream(request, prepared.setup(), lineConsumer, completion));
       } catch (IOException | BackendException | LinkageError e) {
         loop.execute(() -> completion.completeExceptionally(link.toException(e)));
       }
@@ -310,17 +271,18 @@ public final class ApiServer {
 
   private void stream(
       HttpRequest request,
-      SharedHttpClient client,
+      HttpTransport.Setup setup,
       Consumer<byte[]> lineConsumer,
       CompletableFuture<Answer> completion) {
     if (closed || completion.isDone()) {
       return;
     }
     CompletableFuture<HttpResponse<byte[]>> pendingResponse =
-        send(
-            request,
-            client,
-            head -> new LimitedBody(head.statusCode() == 200 ? lineConsumer : null));
+        link.transport()
+            .send(
+                request,
+                setup,
+                head -> new LimitedBody(head.statusCode() == 200 ? lineConsumer : null));
     completion.whenComplete((answer, _) -> {
       if (completion.isCancelled()) {
         pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
@@ -347,6 +309,5 @@ public final class ApiServer {
     closed = true;
     reservedThreads.forEach(Registration::close);
     link.close();
-    inFlight.forEach(openRequest -> openRequest.response.cancel(/* mayInterruptIfRunning= */ true));
   }
 }

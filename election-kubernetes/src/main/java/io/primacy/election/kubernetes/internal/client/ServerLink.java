@@ -6,7 +6,6 @@ import io.primacy.election.kubernetes.internal.config.KubernetesTls;
 import io.primacy.election.kubernetes.internal.config.Route;
 import io.primacy.election.spi.BackendException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.ConnectException;
@@ -33,8 +32,8 @@ final class ServerLink {
 
   private static final Logger LOG = System.getLogger("io.primacy.election.kubernetes.ServerLink");
 
-  /** The headers of one request, and the HTTP client that must send it. */
-  record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient httpClient) {
+  /** The headers of one request, and what its connection needs. */
+  record Prepared(Route route, HttpRequest.Builder request, HttpTransport.Setup setup) {
 
     /** Sets the path and query, relative to the server's address. */
     HttpRequest.Builder withPath(String path) {
@@ -43,13 +42,12 @@ final class ServerLink {
   }
 
   private final Supplier<Access> source;
+  private final HttpTransport transport;
   private final SharedRun<Access> accessRefresh = new SharedRun<>(this::refreshAccess);
   private final AtomicBoolean needsConfigReload = new AtomicBoolean();
   private final Object tunnelLock = new Object();
   private volatile @Nullable Tunnel tunnel; // Replaced only under the lock.
   private volatile Access access;
-  // Keeps the client from being garbage collected, since the shared cache refers to it weakly.
-  private volatile SharedHttpClient httpClient;
   private volatile boolean hasWarnedOfChange;
   private volatile boolean closed;
 
@@ -61,11 +59,15 @@ final class ServerLink {
   ServerLink(Supplier<Access> source) {
     this.source = source;
     this.access = source.get();
-    this.httpClient = SharedHttpClient.getOrCreate(access.server(), access.tls(), Optional.empty());
+    this.transport = new HttpTransport(access.server(), access.tls());
   }
 
   Access access() {
     return access;
+  }
+
+  HttpTransport transport() {
+    return transport;
   }
 
   /** Prepares a request. This may read files and run an exec plugin. */
@@ -97,17 +99,7 @@ final class ServerLink {
       request.header(Tunnel.KEY_HEADER, open.key());
       proxy = Optional.of(open.address());
     }
-    SharedHttpClient chosen = httpClient;
-    try {
-      chosen = SharedHttpClient.getOrCreate(route.server(), tls, proxy);
-      httpClient = chosen;
-    } catch (OutOfMemoryError | UncheckedIOException e) {
-      // The system is out of threads or file descriptors, so keep the old client if it fits.
-      if (!chosen.isFor(tls, proxy)) {
-        throw new IOException("no HTTP client can be created (" + e + "). Check the process.");
-      }
-    }
-    return new Prepared(route, request, chosen);
+    return new Prepared(route, request, new HttpTransport.Setup(tls, proxy));
   }
 
   private Tunnel openTunnel() throws IOException {
@@ -151,17 +143,15 @@ final class ServerLink {
     try {
       reloaded = source.get();
       if (!reloaded.tls().equals(old.tls())) {
-        httpClient =
-            SharedHttpClient.getOrCreate(reloaded.server(), reloaded.tls(), Optional.empty());
+        transport.load(reloaded.tls());
       }
     } catch (BackendException e) { // A file may be half written. The next failure tries again.
       LOG.log(Level.DEBUG, "The previous credentials stay in use: {0}", e.getMessage());
       return;
     }
     if (reloaded.namespace().equals(old.namespace()) && reloaded.server().equals(old.server())) {
-      boolean isSame = old.credentials().isSameAs(reloaded.credentials());
-      access = reloaded.with(old.route(), isSame ? old.credentials() : reloaded.credentials());
-      if (!isSame) {
+      access = old.renewedBy(reloaded);
+      if (!access.credentials().equals(old.credentials())) {
         old.credentials().close();
       }
     } else if (!hasWarnedOfChange) {
@@ -213,6 +203,7 @@ final class ServerLink {
 
   void close() {
     closed = true;
+    transport.close();
     access.credentials().close();
     synchronized (tunnelLock) {
       Optional.ofNullable(tunnel).ifPresent(Tunnel::close);

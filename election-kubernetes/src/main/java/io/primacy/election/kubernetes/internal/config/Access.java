@@ -45,8 +45,14 @@ public record Access(
     return route.server();
   }
 
-  public Access with(Route otherRoute, Credentials otherCredentials) {
-    return new Access(otherRoute, namespace, tls, otherCredentials, headers, warnings);
+  /**
+   * Takes over what the files say now, except for the route and the namespace. Unchanged
+   * credentials are kept, because they may hold a login.
+   */
+  public Access renewedBy(Access reloaded) {
+    Credentials renewed =
+        credentials.isSameAs(reloaded.credentials) ? credentials : reloaded.credentials;
+    return new Access(route, namespace, reloaded.tls, renewed, reloaded.headers, reloaded.warnings);
   }
 
   /**

@@ -47,10 +47,6 @@ final class BlockingSendTest {
     var settings =
         Stores.context(Map.of("kubeconfig", file.toString()), Stores.PATIENCE).settings();
     Access access = Access.find(settings, name -> null, directory);
-    // The shortage would not apply to the thread of an earlier test's client.
-    SharedHttpClient earlier = new ServerLink(() -> access).prepare().httpClient();
-    earlier.recordSuccess();
-    earlier.recordFailure();
     api = new ApiServer(() -> access, loop, Environment.system().time(), Stores.PATIENCE);
   }
 
@@ -129,6 +125,6 @@ final class BlockingSendTest {
         .until(() ->
             Thread.getAllStackTraces().values().stream()
                 .flatMap(Stream::of)
-                .noneMatch(frame -> frame.getClassName().equals(SharedHttpClient.class.getName())));
+                .noneMatch(frame -> frame.getClassName().equals(HttpTransport.class.getName())));
   }
 }
