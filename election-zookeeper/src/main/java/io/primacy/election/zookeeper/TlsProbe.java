@@ -5,6 +5,7 @@ import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -40,28 +41,28 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
   Optional<String> run() {
     try (ClientX509Util util = new ClientX509Util()) {
       SSLContextAndOptions tls = util.createSSLContextAndOptions(setup.config());
+      boolean nettyChecksName = ClientVersion.ignoresDisabledHostnameCheck(setup.config());
       for (InetSocketAddress server : setup.servers()) {
-        Optional<String> problem = handshake(server, tls);
+        Optional<String> problem = handshake(server, tls, nettyChecksName);
         if (problem.isPresent()) {
           return problem.map(description -> RoleSurvey.hostAndPort(server) + " " + description);
         }
       }
       return Optional.empty();
-    } catch (X509Exception e) {
+    } catch (X509Exception | SSLException e) {
       return Optional.of("The files for TLS cannot be used: " + e.getMessage());
     }
   }
 
-  private Optional<String> handshake(InetSocketAddress server, SSLContextAndOptions tls) {
+  private Optional<String> handshake(
+      InetSocketAddress server, SSLContextAndOptions tls, boolean nettyChecksName) {
     int timeoutMillis = Math.toIntExact(Math.max(1, setup.context().callTimeout().toMillis()));
     boolean connected = false;
-    String advice = "";
     try (SSLSocket socket = tls.createSSLSocket()) {
-      if (ClientVersion.ignoresDisabledHostnameCheck(setup.config())) {
+      if (nettyChecksName) {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
-        advice = HOSTNAME_ADVICE;
       }
       socket.connect(
           new InetSocketAddress(server.getHostString(), server.getPort()), timeoutMillis);
@@ -75,7 +76,8 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
       socket.getInputStream().read();
       return Optional.empty();
     } catch (SSLException e) {
-      return Optional.of(describeFailure(e, advice));
+      return Optional.of(
+          describeFailure(e) + (nettyChecksName && isWrongName(e) ? HOSTNAME_ADVICE : ""));
     } catch (SocketTimeoutException _) {
       return Optional.empty(); // The server is waiting for a request, or is not responding.
     } catch (IOException _) {
@@ -84,6 +86,12 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
           ? Optional.of("closes TLS connections. It may refuse the " + describeClientCertificate())
           : Optional.empty();
     }
+  }
+
+  /* For all other faults of a certificate, Java throws a subclass. */
+  private static boolean isWrongName(SSLException failure) {
+    return failure.getCause() instanceof CertificateException cause
+        && cause.getClass().equals(CertificateException.class);
   }
 
   private void reportIfSlow(InetSocketAddress server, Duration handshake) {
@@ -99,7 +107,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
     }
   }
 
-  private String describeFailure(SSLException failure, String advice) {
+  private String describeFailure(SSLException failure) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
       return "cannot be used: "
@@ -108,7 +116,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
     }
     Matcher alert = FATAL_ALERT.matcher(String.valueOf(failure.getMessage()));
     if (!alert.find()) {
-      return "cannot be used with TLS: " + failure.getMessage() + advice;
+      return "cannot be used with TLS: " + failure.getMessage();
     }
     return "refuses the " + describeClientCertificate() + " (" + alert.group(1) + ")";
   }

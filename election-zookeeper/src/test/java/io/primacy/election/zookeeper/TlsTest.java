@@ -148,6 +148,19 @@ final class TlsTest {
   }
 
   @Test
+  void anUntrustedCertificateIsNotBlamedOnTheHostNameCheck() throws Exception {
+    String problem =
+        problemWith(
+            stranger,
+            "tls-truststore",
+            trustOf(trusted),
+            "client.zookeeper.ssl.hostnameVerification",
+            "false");
+
+    assertThat(problem).contains(" cannot be used with TLS: ").doesNotContain("Netty");
+  }
+
+  @Test
   void theIdentityOfACertificateIsItsSubjectInJavasFormat() throws Exception {
     try (var backend = open(mail, Nodes.CALL_TIMEOUT)) {
       committed(write(backend, "identity", 0, "one"));
