@@ -43,6 +43,16 @@ public final class InstalledBackends {
   /** The system property with the directories, separated as in a class path. */
   public static final String DIRECTORIES = "primacy.backends";
 
+  /** The packages that election-api exports. */
+  static final Set<String> SHARED_PACKAGES =
+      Set.of(
+          "io.primacy.election",
+          "io.primacy.election.internal",
+          "io.primacy.election.spi",
+          "io.primacy.election.spi.embedded",
+          "io.primacy.election.spi.jdbc",
+          "io.primacy.election.spi.jdbc.internal");
+
   private static final String CLASS_PATH = "the class path";
 
   /*
@@ -297,15 +307,6 @@ public final class InstalledBackends {
    */
   private static final class SharedClasses extends ClassLoader {
 
-    private static final Set<String> PACKAGES =
-        Set.of(
-            "io.primacy.election",
-            "io.primacy.election.internal",
-            "io.primacy.election.spi",
-            "io.primacy.election.spi.embedded",
-            "io.primacy.election.spi.jdbc",
-            "io.primacy.election.spi.jdbc.internal");
-
     /* Shared, so that backends write to this program's log. */
     private static final String LOGGING = "org.slf4j";
 
@@ -320,7 +321,9 @@ public final class InstalledBackends {
     protected Class<?> findClass(String name) throws ClassNotFoundException {
       int dot = name.lastIndexOf('.');
       String pack = dot < 0 ? "" : name.substring(0, dot);
-      if (PACKAGES.contains(pack) || pack.equals(LOGGING) || pack.startsWith(LOGGING + ".")) {
+      if (SHARED_PACKAGES.contains(pack)
+          || pack.equals(LOGGING)
+          || pack.startsWith(LOGGING + ".")) {
         return appLoader.loadClass(name);
       }
       throw new ClassNotFoundException(name);
