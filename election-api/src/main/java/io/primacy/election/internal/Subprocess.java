@@ -1,21 +1,16 @@
 package io.primacy.election.internal;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Starts child processes, and explains the failure that occurs if Java was updated while this JVM
- * was running. The JVM starts processes through the program {@code jspawnhelper}. After an update,
- * that program either rejects the older JVM or has been deleted with the old installation.
+ * Starts child processes and remembers them, so that a node can tell them from the orphans that it
+ * has adopted.
  */
 public final class Subprocess {
-
-  private static final String LAUNCH_MECHANISM = "jdk.lang.Process.launchMechanism";
 
   private static final AtomicInteger STARTING = new AtomicInteger();
 
@@ -24,25 +19,6 @@ public final class Subprocess {
 
   private Subprocess() {}
 
-  /** A failed start that is probably not the program's fault. */
-  public static final class JavaUpdatedException extends IOException {
-
-    private static final long serialVersionUID = 1L;
-
-    private JavaUpdatedException(IOException cause) {
-      // The remedy comes first, because the status shows only the beginning of a failure.
-      super(
-          "Java may have been updated. Restart this process, with -D%s=FORK to survive updates. %s"
-              .formatted(LAUNCH_MECHANISM, cause.getMessage()),
-          cause);
-    }
-  }
-
-  /**
-   * Starts a program.
-   *
-   * @throws JavaUpdatedException if a Java update seems to prevent that
-   */
   public static Process start(ProcessBuilder program) throws IOException {
     STARTING.incrementAndGet();
     try {
@@ -52,8 +28,6 @@ public final class Subprocess {
         STARTED.add(process);
       }
       return process;
-    } catch (IOException e) {
-      throw suggestsJavaUpdate(e) ? new JavaUpdatedException(e) : e;
     } finally {
       STARTING.decrementAndGet();
     }
@@ -69,21 +43,5 @@ public final class Subprocess {
     synchronized (STARTED) {
       return STARTED.stream().anyMatch(process -> process.pid() == pid && process.isAlive());
     }
-  }
-
-  private static boolean suggestsJavaUpdate(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("spawn helper") || isHelperGone();
-  }
-
-  /*
-   * Looks for the file, because Java reports a missing helper as if the program itself did not
-   * exist.
-   */
-  private static boolean isHelperGone() {
-    String home = System.getProperty("java.home"); // A native image has none.
-    return home != null
-        && !System.getProperty("os.name", "").startsWith("Windows")
-        && System.getProperty(LAUNCH_MECHANISM, "POSIX_SPAWN").equalsIgnoreCase("POSIX_SPAWN")
-        && Files.notExists(Path.of(home, "lib", "jspawnhelper"));
   }
 }

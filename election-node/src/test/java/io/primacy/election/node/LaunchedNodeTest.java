@@ -87,17 +87,6 @@ class LaunchedNodeTest {
     awaitOutput("leads ledger");
   }
 
-  @ParameterizedTest
-  @MethodSource("updates")
-  void withoutTheOptionAFailedCheckNamesIt(String update) throws IOException {
-    shell("touch mounted");
-    launch("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN", "run");
-    awaitOutput("leads ledger");
-
-    shell(update);
-    awaitOutput("-Djdk.lang.Process.launchMechanism=FORK");
-  }
-
   @Test
   void theSupervisorHasTheLoginButNoCommandLineShowsIt() throws IOException {
     shell("echo -Djavax.net.ssl.keyStorePassword=Lantern77 >options");
