@@ -9,22 +9,23 @@ public final class DaemonThreads {
 
   private DaemonThreads() {}
 
-  /** Creates a thread without starting it. Its failure goes to the logger with the given name. */
-  public static Thread create(String logger, String name, Runnable task) {
-    return create(logger, Threads.PLATFORM, name, task);
+  /** Creates a thread without starting it. */
+  public static Thread create(String name, Runnable task) {
+    return create(Threads.PLATFORM, name, task);
   }
 
   /** Creates the thread with the given factory, so that a test can simulate a limit on threads. */
-  public static Thread create(String logger, ThreadFactory factory, String name, Runnable task) {
+  public static Thread create(ThreadFactory factory, String name, Runnable task) {
     Thread thread = Threads.newDaemon(factory, name, task);
-    thread.setUncaughtExceptionHandler((failed, failure) -> report(logger, failed, failure));
+    thread.setUncaughtExceptionHandler(DaemonThreads::report);
     return thread;
   }
 
   /* The application's own handler still gets the failure, because it may want to exit. */
-  private static void report(String logger, Thread thread, Throwable failure) {
+  private static void report(Thread thread, Throwable failure) {
     try {
-      System.getLogger(logger).log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+      System.getLogger(DaemonThreads.class.getName())
+          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
     } finally {
       Thread.UncaughtExceptionHandler defaultHandler = Thread.getDefaultUncaughtExceptionHandler();
       if (defaultHandler != null) {

@@ -16,10 +16,9 @@ class DaemonThreadsTest {
     List<Throwable> handled = new CopyOnWriteArrayList<>();
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> handled.add(failure));
-    try (LogCapture log = LogCapture.of(Level.SEVERE, "io.primacy.store")) {
+    try (LogCapture log = LogCapture.of(Level.SEVERE, DaemonThreads.class)) {
       Thread thread =
           DaemonThreads.create(
-              "io.primacy.store",
               "broken",
               () -> {
                 throw bug;

@@ -7,15 +7,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
-/** Creates the threads of this store, except those that Atomix creates itself. */
+/** Makes the threads of Atomix and Netty daemons. */
 final class AtomixThreads {
 
   private AtomixThreads() {}
-
-  /** Creates a daemon thread without starting it. */
-  static Thread daemon(String name, Runnable task) {
-    return DaemonThreads.create(AtomixThreads.class.getName(), name, task);
-  }
 
   /**
    * Runs code that makes Atomix create threads, and waits for it. Atomix has no setting for daemon
@@ -23,7 +18,8 @@ final class AtomixThreads {
    */
   static <T> T callAsDaemon(Supplier<T> code) {
     try {
-      return CompletableFuture.supplyAsync(code, task -> daemon("atomix-opens", task).start())
+      return CompletableFuture.supplyAsync(
+              code, task -> DaemonThreads.create("atomix-opens", task).start())
           .join();
     } catch (CompletionException e) {
       switch (e.getCause()) {

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.internal.OwnCertificate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ final class CertificateWatch {
       try {
         reading =
             CompletableFuture.supplyAsync(
-                this::read, task -> AtomixThreads.daemon("atomix-certificate", task).start());
+                this::read, task -> DaemonThreads.create("atomix-certificate", task).start());
       } catch (OutOfMemoryError noThread) {
         reading = CompletableFuture.failedFuture(noThread); // The next call tries again.
       }

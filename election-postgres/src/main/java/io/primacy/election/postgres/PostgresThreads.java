@@ -11,12 +11,11 @@ record PostgresThreads(String node, EventLoop loop) {
 
   /** Returns a factory for daemon threads named {@code postgres-PURPOSE-NODE}. */
   ThreadFactory forPurpose(String purpose) {
-    return task -> {
-      Thread thread = new Thread(task, "postgres-" + purpose + "-" + node);
-      thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler(this::rethrowOnLoop);
-      return thread;
-    };
+    return Thread.ofPlatform()
+        .name("postgres-" + purpose + "-" + node)
+        .daemon()
+        .uncaughtExceptionHandler(this::rethrowOnLoop)
+        .factory();
   }
 
   private void rethrowOnLoop(Thread thread, Throwable failure) {

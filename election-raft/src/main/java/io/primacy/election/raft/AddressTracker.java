@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.internal.DevelopmentVoters;
 import io.primacy.election.raft.AddressConflict.Answer;
 import io.primacy.election.spi.BackendException;
@@ -130,7 +131,8 @@ final class AddressTracker {
       return;
     }
     try {
-      RaftThreads.daemon("raft-resolve", () -> check(addressInUse.get(), hasLeader, leave)).start();
+      DaemonThreads.create("raft-resolve", () -> check(addressInUse.get(), hasLeader, leave))
+          .start();
     } catch (OutOfMemoryError noThread) {
       checking.set(false); // The next call tries again.
     }

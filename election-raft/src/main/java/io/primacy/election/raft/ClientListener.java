@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
@@ -81,7 +82,7 @@ final class ClientListener implements AutoCloseable {
     }
     ServerSocket socket = bind(address);
     try {
-      RaftThreads.daemon(
+      DaemonThreads.create(
               "raft-clients", () -> limiter.acceptUntilClosed(socket, socket::accept, this::greet))
           .start();
     } catch (OutOfMemoryError noThread) {

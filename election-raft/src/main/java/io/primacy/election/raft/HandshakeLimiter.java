@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.embedded.RefusalLog;
@@ -139,7 +140,7 @@ final class HandshakeLimiter {
     }
     boolean started = false;
     try {
-      RaftThreads.daemon("raft-greets-" + from.getHostAddress(), () -> greet(socket, greeting))
+      DaemonThreads.create("raft-greets-" + from.getHostAddress(), () -> greet(socket, greeting))
           .start();
       started = true;
     } catch (OutOfMemoryError _) { // The accepting thread must continue.

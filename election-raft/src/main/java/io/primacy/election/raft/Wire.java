@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -79,7 +80,7 @@ final class Wire {
     plainSocket.setTcpNoDelay(true);
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     this.sink = new BufferedOutputStream(socket.getOutputStream());
-    this.writer = RaftThreads.daemon(name + "-out", this::writeLoop);
+    this.writer = DaemonThreads.create(name + "-out", this::writeLoop);
   }
 
   void start() {

@@ -40,7 +40,7 @@
  *
  * <ul>
  *   <li>Entry points and setup: {@code RaftProvider}, {@code RaftSettings}, {@code RaftBackend},
- *       {@code RecordStore}, {@code RaftThreads}, {@code JgroupsVersion}
+ *       {@code RecordStore}, {@code JgroupsVersion}
  *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
  *       AddressTracker}, {@code AddressConflict}
  *   <li>The state of the other voters: {@code VoterSurvey}, {@code VoterProbe}

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.internal.LowMemory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,7 +34,7 @@ final class ComponentCall {
   private ComponentCall(String name, Body body, ThreadFactory threads) {
     this.threads = threads;
     this.name = name;
-    this.thread = ServiceThreads.daemon(threads, name, () -> run(body));
+    this.thread = DaemonThreads.create(threads, "primacy-" + name, () -> run(body));
   }
 
   static ComponentCall begin(String name, Body body, ThreadFactory threads) {
@@ -98,7 +99,7 @@ final class ComponentCall {
 
   private void runOnNewThread(Runnable task) {
     try {
-      ServiceThreads.daemon(threads, name + "-late", task).start();
+      DaemonThreads.create(threads, "primacy-" + name + "-late", task).start();
     } catch (OutOfMemoryError _) { // No thread can be created, so use this one.
       task.run();
     }

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -39,8 +40,8 @@ interface Halt {
   static void haltProcess(String reason, Duration timeLeft) {
     try {
       Thread logThread =
-          ServiceThreads.daemon(
-              "halt",
+          DaemonThreads.create(
+              "primacy-halt",
               () -> {
                 Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
                 log.log(

@@ -95,7 +95,7 @@ final class Lifecycle implements Contender, ElectionObserver {
             elections.config().timing(),
             halt,
             Internals.log(elections),
-            ServiceThreads.FACTORY);
+            Thread::new);
     return new Lifecycle(elections, election, work, InstantSource.system());
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.TimeSource;
 import java.lang.System.Logger;
@@ -226,7 +227,7 @@ final class ConnectionLog {
       nextTlsProbeNanos = now + TLS_PROBE_INTERVAL.toNanos();
     }
     try {
-      ZookeeperThreads.daemon("zookeeper-tls", () -> reportTlsProblem(tlsProbe.run())).start();
+      DaemonThreads.create("zookeeper-tls", () -> reportTlsProblem(tlsProbe.run())).start();
     } catch (OutOfMemoryError noThread) {
       LOG.log(
           Level.WARNING, "Cannot create a thread to check the TLS settings. Trying again later.");

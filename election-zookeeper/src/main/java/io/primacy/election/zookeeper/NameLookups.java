@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
@@ -142,7 +143,7 @@ final class NameLookups {
           }
         };
     try {
-      ZookeeperThreads.daemon("zookeeper-names", lookup).start();
+      DaemonThreads.create("zookeeper-names", lookup).start();
     } catch (OutOfMemoryError noThread) {
       refreshing.remove(literal); // The next connection tries again.
     }

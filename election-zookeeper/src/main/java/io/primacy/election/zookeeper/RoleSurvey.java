@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.zookeeper.ServerAnswer.Role;
 import java.io.IOException;
@@ -118,7 +119,7 @@ record RoleSurvey(
           }
         };
     try {
-      ZookeeperThreads.daemon("zookeeper-survey", request).start();
+      DaemonThreads.create("zookeeper-survey", request).start();
     } catch (OutOfMemoryError noThread) {
       answer.complete(new Answer(name, /* reached= */ false, NO_THREAD_MESSAGE));
     }

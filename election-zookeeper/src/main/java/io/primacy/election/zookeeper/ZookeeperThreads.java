@@ -3,15 +3,10 @@ package io.primacy.election.zookeeper;
 import io.primacy.election.internal.DaemonThreads;
 import java.util.concurrent.CountDownLatch;
 
-/** Creates the threads of this store, except those of ZooKeeper's client and Curator. */
+/** Checks that ZooKeeper's client can create its threads. */
 final class ZookeeperThreads {
 
   private ZookeeperThreads() {}
-
-  /** Creates a daemon thread without starting it. */
-  static Thread daemon(String name, Runnable task) {
-    return DaemonThreads.create(ZookeeperThreads.class.getName(), name, task);
-  }
 
   /**
    * Throws an {@link OutOfMemoryError} unless two threads can be created. Call this before creating
@@ -20,9 +15,9 @@ final class ZookeeperThreads {
    */
   static void requireTwoThreads() {
     CountDownLatch secondAttempted = new CountDownLatch(1);
-    daemon("zookeeper-probe", () -> awaitQuietly(secondAttempted)).start();
+    DaemonThreads.create("zookeeper-probe", () -> awaitQuietly(secondAttempted)).start();
     try {
-      daemon("zookeeper-probe", () -> {}).start();
+      DaemonThreads.create("zookeeper-probe", () -> {}).start();
     } finally {
       secondAttempted.countDown();
     }

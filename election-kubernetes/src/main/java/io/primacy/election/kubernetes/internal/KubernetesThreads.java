@@ -19,14 +19,14 @@ public final class KubernetesThreads implements Executor {
 
   /** The pool for tasks that block, which all stores in this process share. */
   public static final KubernetesThreads SHARED =
-      new KubernetesThreads(task -> daemon("kubernetes-client", task));
+      new KubernetesThreads(task -> DaemonThreads.create("kubernetes-client", task));
 
   /**
    * The pool for the HTTP clients' own tasks, which must never queue behind a call that waits for
    * them.
    */
   public static final KubernetesThreads HTTP =
-      new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
+      new KubernetesThreads(task -> DaemonThreads.create("kubernetes-client-http", task));
 
   private final TransferQueue<Runnable> queue =
       new LinkedTransferQueue<>() {
@@ -93,9 +93,5 @@ public final class KubernetesThreads implements Executor {
     } catch (RuntimeException | Error _) {
       // Like the JVM, ignore a failure of the handler: there is nowhere left to report it.
     }
-  }
-
-  private static Thread daemon(String name, Runnable task) {
-    return DaemonThreads.create("io.primacy.election.kubernetes.KubernetesThreads", name, task);
   }
 }

@@ -1,6 +1,6 @@
 package io.primacy.election.node.console;
 
-import java.lang.System.Logger.Level;
+import io.primacy.election.internal.DaemonThreads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -16,7 +16,7 @@ public final class NodeThreads {
 
   /** Creates a daemon thread without starting it. */
   public static Thread daemon(String name, Runnable task) {
-    return configure(new Thread(task), name, /* daemon= */ true);
+    return DaemonThreads.create(PREFIX + name, task);
   }
 
   /** Starts a daemon thread. */
@@ -28,7 +28,7 @@ public final class NodeThreads {
 
   /** Registers a shutdown hook, and returns it so that it can be removed. */
   public static Thread onShutdown(Runnable task) {
-    Thread hook = configure(new Thread(task), "stop", /* daemon= */ false);
+    Thread hook = daemon("stop", task); // The JVM waits for all hooks, even for daemons.
     Runtime.getRuntime().addShutdownHook(hook);
     return hook;
   }
@@ -36,17 +36,5 @@ public final class NodeThreads {
   /** Creates a pool of daemon threads, which the caller must shut down. */
   public static ExecutorService pool(String name, int size) {
     return Executors.newFixedThreadPool(size, task -> daemon(name, task));
-  }
-
-  private static Thread configure(Thread thread, String name, boolean daemon) {
-    thread.setName(PREFIX + name);
-    thread.setDaemon(daemon);
-    thread.setUncaughtExceptionHandler(NodeThreads::logUncaught);
-    return thread;
-  }
-
-  private static void logUncaught(Thread thread, Throwable failure) {
-    System.getLogger(NodeThreads.class.getName())
-        .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
   }
 }

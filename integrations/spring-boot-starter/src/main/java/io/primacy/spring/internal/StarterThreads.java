@@ -8,17 +8,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** Creates and names the starter's threads, and logs their uncaught exceptions. */
+/** Creates the starter's event loops and schedulers. */
 public final class StarterThreads {
 
   private static final String PREFIX = "primacy-";
 
   private StarterThreads() {}
-
-  /** Creates a daemon thread without starting it. */
-  public static Thread daemon(String name, Runnable task) {
-    return DaemonThreads.create("io.primacy.spring.StarterThreads", PREFIX + name, task);
-  }
 
   /** Creates a loop whose thread, unlike a JDK executor's, survives an {@link OutOfMemoryError}. */
   public static EventLoop loop(String name) {
@@ -27,7 +22,8 @@ public final class StarterThreads {
 
   /** Creates a scheduler that needs no shutdown, because its thread ends when it has no tasks. */
   public static ScheduledExecutorService onDemand(String name) {
-    var scheduler = new ScheduledThreadPoolExecutor(1, task -> daemon(name, task));
+    var scheduler =
+        new ScheduledThreadPoolExecutor(1, task -> DaemonThreads.create(PREFIX + name, task));
     scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
     scheduler.allowCoreThreadTimeOut(true);
     scheduler.setRemoveOnCancelPolicy(true);

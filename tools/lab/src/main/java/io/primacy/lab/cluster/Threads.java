@@ -17,9 +17,7 @@ public final class Threads {
 
   /** Creates a daemon thread without starting it. */
   public static Thread daemon(String name, Runnable task) {
-    Thread thread = create(name, task);
-    thread.setDaemon(true);
-    return thread;
+    return Thread.ofPlatform().name(name).daemon().unstarted(task);
   }
 
   /** A factory for executors. */

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.jobs;
 
-import io.primacy.spring.internal.StarterThreads;
+import io.primacy.election.internal.DaemonThreads;
 import java.time.Instant;
 import org.springframework.scheduling.TaskScheduler;
 
@@ -36,7 +36,7 @@ final class KeepAlive {
 
   private synchronized void hold() {
     if (tasks++ == 0) {
-      Thread thread = StarterThreads.daemon("keep-alive", this::awaitEnd);
+      Thread thread = DaemonThreads.create("primacy-keep-alive", this::awaitEnd);
       thread.setDaemon(false);
       thread.start();
     }

@@ -3,12 +3,12 @@ package io.primacy.spring.internal.tx;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.election.Elections;
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.FencedConnection;
 import io.primacy.fence.jdbc.FencedDataSource;
 import io.primacy.fence.jdbc.JdbcFence;
-import io.primacy.spring.internal.StarterThreads;
 import io.primacy.spring.internal.StartupException;
 import io.primacy.spring.internal.config.StoreChoice;
 import java.lang.System.Logger;
@@ -163,7 +163,7 @@ final class FenceSetup {
             result.completeExceptionally(e);
           }
         };
-    StarterThreads.daemon("fence-connect", connect).start();
+    DaemonThreads.create("primacy-fence-connect", connect).start();
     try {
       return result.orTimeout(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {

@@ -4,10 +4,10 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
+import io.primacy.election.internal.DaemonThreads;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.fence.jdbc.StaleTokenException;
 import io.primacy.spring.internal.LoggedRefusals;
-import io.primacy.spring.internal.StarterThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -114,7 +114,7 @@ final class FenceStop {
   private Optional<FencingToken> highestToken() {
     CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();
     Thread lookup =
-        StarterThreads.daemon("fence-lookup", () -> result.complete(readHighestToken()));
+        DaemonThreads.create("primacy-fence-lookup", () -> result.complete(readHighestToken()));
     lookup.start();
     try {
       return result

@@ -11,10 +11,7 @@ public final class WireThreads {
   private WireThreads() {}
 
   public static Thread start(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().name(name).daemon().start(task);
   }
 
   /**
