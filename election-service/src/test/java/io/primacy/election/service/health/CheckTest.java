@@ -18,9 +18,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,6 +111,16 @@ class CheckTest {
     server.createContext("/ok", exchange -> exchange.sendResponseHeaders(200, -1));
     server.createContext("/busy", exchange -> exchange.sendResponseHeaders(503, -1));
     server.createContext("/never", exchange -> {});
+    server.createContext(
+        "/endless",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          while (true) { // Until the check closes the connection.
+            exchange.getResponseBody().write('.');
+            exchange.getResponseBody().flush();
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+          }
+        });
     server.start();
     String host = "127.0.0.1:" + server.getAddress().getPort();
     try {
@@ -120,8 +131,11 @@ class CheckTest {
           http(host + "/busy", 204, 200).check(LIMIT));
       assertTrue(http(host + "/busy", 503).check(LIMIT).healthy());
       assertThrows(
-          HttpTimeoutException.class,
+          SocketTimeoutException.class,
           () -> http(host + "/never", 200).check(Duration.ofMillis(300)));
+      assertThrows(
+          SocketTimeoutException.class,
+          () -> http(host + "/endless", 200).check(Duration.ofMillis(300)));
     } finally {
       server.stop(0);
     }
@@ -133,8 +147,12 @@ class CheckTest {
     try (Socket closed = new Socket()) { // It has the port, and does not listen.
       closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String host = "127.0.0.1:" + closed.getLocalPort();
+      IOException refused =
+          assertThrows(
+              ConnectException.class,
+              () -> new Socket(closed.getLocalAddress(), closed.getLocalPort()).close());
       assertEquals(
-          "connection refused (tried to GET http://" + host + ")",
+          refused.getMessage() + " (tried to GET http://" + host + ")",
           firstResult(http(host + "/secret?token=secret", 200)));
     }
     // The reason depends on the JDK and on the system's language.
