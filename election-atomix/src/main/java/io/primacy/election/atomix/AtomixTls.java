@@ -12,8 +12,6 @@ import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -22,9 +20,6 @@ import javax.net.ssl.TrustManagerFactory;
  * certificate, which proves cluster membership; host names are not verified.
  */
 record AtomixTls(TlsFiles<Contexts> files) {
-
-  private static final Pattern REFUSED_CERTIFICATE =
-      Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
 
   record Contexts(OwnCertificate own, SslContext accepting, SslContext connecting) {}
 
@@ -43,7 +38,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
    * Empty if the cause is not TLS.
    */
   Optional<String> describeRefusal(Throwable failure) {
-    return describeFailure(failure).map(reason -> reason + localExpiryWarning());
+    return TlsFiles.describeFailure(failure).map(reason -> reason + localExpiryWarning());
   }
 
   /**
@@ -53,31 +48,6 @@ record AtomixTls(TlsFiles<Contexts> files) {
   Optional<String> describeSilentClose() {
     String expiry = localExpiryWarning();
     return expiry.isEmpty() ? Optional.empty() : Optional.of("it closes connections" + expiry);
-  }
-
-  /** Describes the TLS problem behind a failed connection; empty if none is recognized. */
-  static Optional<String> describeFailure(Throwable failure) {
-    Optional<String> expired = TlsFiles.expired(failure);
-    if (expired.isPresent()) {
-      return expired.map(
-          found -> found + ". Replace it there, or correct the clock of this machine");
-    }
-    String message = String.valueOf(failure.getMessage());
-    if (message.contains("PKIX path building failed")) {
-      return Optional.of("its certificate is not signed by an authority in tls-truststore");
-    }
-    if (message.contains("Empty client certificate chain")) {
-      // A client sends its certificate only if a CA that the server trusts has signed it.
-      return Optional.of(
-          "it showed no certificate that is signed by an authority in tls-truststore");
-    }
-    Matcher refused = REFUSED_CERTIFICATE.matcher(message);
-    return refused.find()
-        ? Optional.of(
-            "it refuses the certificate of this process ("
-                + refused.group(1)
-                + "), which must be valid and signed by an authority in the tls-truststore there")
-        : Optional.empty();
   }
 
   private String localExpiryWarning() {

@@ -27,6 +27,8 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -37,6 +39,9 @@ import javax.net.ssl.TrustManagerFactory;
  * @param <T> the type of TLS context that the store's library creates from the two files
  */
 public final class TlsFiles<T> {
+
+  private static final Pattern REFUSED_CERTIFICATE =
+      Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
 
   /** The key store with this process' private key and certificate. */
   public static final Setting<String> KEYSTORE =
@@ -196,6 +201,37 @@ public final class TlsFiles<T> {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Explains why a TLS connection has failed for a certificate of either side.
+   *
+   * @return a clause about the peer, such as {@code its certificate is not signed by ...}; empty if
+   *     the connection failed for another reason
+   */
+  public static Optional<String> describeFailure(Throwable failure) {
+    Optional<String> expired = expired(failure);
+    if (expired.isPresent()) {
+      return Optional.of(
+          expired.get() + ". Replace it there, or correct the clock of this machine");
+    }
+    // The JDK has no exception types for the other causes.
+    String message = String.valueOf(failure.getMessage());
+    if (message.contains("PKIX path building failed")) {
+      return Optional.of("its certificate is not signed by an authority in tls-truststore");
+    }
+    if (message.contains("Empty client certificate chain")) {
+      // A client sends its certificate only if a CA that the server trusts has signed it.
+      return Optional.of(
+          "it showed no certificate that is signed by an authority in tls-truststore");
+    }
+    Matcher refused = REFUSED_CERTIFICATE.matcher(message);
+    return refused.find()
+        ? Optional.of(
+            "it refuses the certificate of this process ("
+                + refused.group(1)
+                + "), which must be valid and signed by an authority in the tls-truststore there")
+        : Optional.empty();
   }
 
   private static String day(Date time) {
