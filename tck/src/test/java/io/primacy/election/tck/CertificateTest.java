@@ -141,7 +141,7 @@ class CertificateTest {
   void theStoresWarningsAreInEveryReport() {
     runWithWarnings(CompletableFuture.completedStage(List.of("Set <sync> to always.")));
 
-    assertReport("json", "\"warnings\": [\"Set <sync> to always.\"]");
+    assertReport("json", "\"warnings\": [ \"Set <sync> to always.\" ]");
     assertReport("md", "* Set &lt;sync> to always.");
     assertReport("html", "<li>Set &lt;sync&gt; to always.</li>");
   }

@@ -70,7 +70,7 @@ class KitTest {
     assertThat(json).contains("\"status\": \"PASSED\"");
     assertThat(json).contains("\"complete\": true");
     assertThat(json)
-        .contains(
+        .containsIgnoringWhitespaces(
             "{\"name\": \"leaks a thread\", \"verdict\": \"KILLED\","
                 + " \"by\": [\"CLOSE-5\", \"FAULT-8\"]}");
     assertThat(json).contains("\"passed\": " + TckRun.rules().size() + ",");
@@ -112,7 +112,7 @@ class KitTest {
 
     String json = Files.readString(reports.resolve("simulated.json"));
     assertThat(json)
-        .contains(
+        .containsIgnoringWhitespaces(
             "\"verdict\": \"NOT_CLAIMED\", \"millis\": 0,"
                 + " \"detail\": \"the harness cannot inject STOP_ONE_SERVER\"");
   }
@@ -243,7 +243,8 @@ class KitTest {
     String json = Files.readString(reports.resolve("simulated.json"));
     assertThat(json).contains("\"stretched\": 1,");
     assertThat(json)
-        .contains("\"leaseFactor\": 2.5, \"limitFactor\": 2.5, \"repetitions\": [\"" + reason);
+        .containsIgnoringWhitespaces(
+            "\"leaseFactor\": 2.5, \"limitFactor\": 2.5, \"repetitions\": [\"" + reason);
     for (String file : List.of("simulated.md", "simulated.html")) {
       String text = Files.readString(reports.resolve(file));
       for (String expected :

@@ -43,7 +43,7 @@ class StretchedLimitTest {
   void aRuleThatDoesNotNeedTheStretchedLimitPasses() throws IOException {
     run("CALL-9", SimulatedHarness::new);
 
-    assertReport("json", "\"passed\": 1,", "\"leaseFactor\": 5.0, \"limitFactor\": 5.0");
+    assertReport("json", "\"passed\": 1,", "\"leaseFactor\": 5.0,\n    \"limitFactor\": 5.0");
   }
 
   /* These rules wait for two or three leases, which are now longer than the usual limit. */

@@ -37,7 +37,7 @@ class UnsentWriteTest {
 
     String json = Files.readString(reports.resolve("simulated.json"));
     assertThat(json)
-        .contains("\"repetitions\": [\"the fault hit the client before it had sent its write\"]");
+        .contains("\"repetitions\": [ \"the fault hit the client before it had sent its write\" ]");
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@ package io.primacy.election.tck.internal.history;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -140,27 +141,20 @@ public record Event(
    * Returns this event as a line of a history file. Fields with their default value are omitted.
    */
   String toJson() {
-    StringBuilder line = new StringBuilder("{\"begin\":").append(begin);
-    if (end != begin) {
-      line.append(",\"end\":").append(end);
-    }
-    appendText(line, "member", member);
-    appendText(line, "election", election);
-    appendText(line, "kind", kind.name());
-    if (token != 0) {
-      line.append(",\"token\":").append(token);
-    }
-    if (number != NONE) {
-      line.append(",\"number\":").append(number);
-    }
-    appendText(line, "detail", detail);
-    return line.append('}').toString();
-  }
-
-  private static void appendText(StringBuilder line, String name, String value) {
-    if (!value.isEmpty()) {
-      line.append(",\"").append(name).append("\":").append(JsonLine.quote(value));
-    }
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("begin", begin);
+    fields.put("end", end);
+    fields.put("member", member);
+    fields.put("election", election);
+    fields.put("kind", kind.name());
+    fields.put("token", token);
+    fields.put("number", number);
+    fields.put("detail", detail);
+    fields.remove("end", begin);
+    fields.remove("token", 0L);
+    fields.remove("number", NONE);
+    fields.values().removeIf(""::equals);
+    return Json.line(fields);
   }
 
   /**
@@ -169,7 +163,7 @@ public record Event(
    * @throws IllegalArgumentException if the line is not an event
    */
   static Event parse(String line) {
-    Map<String, String> fields = JsonLine.parse(line);
+    Map<String, String> fields = Json.parseFlat(line);
     String begin = fields.get("begin");
     String kind = fields.get("kind");
     if (begin == null || kind == null) {

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,8 +74,8 @@ class HistoryFileTest {
 
   @Test
   void specialAndNonAsciiCharactersAreEscaped() {
-    assertEquals("\"a\\\"b\\\\c\\u000ad\\u00e9\"", JsonLine.quote("a\"b\\c\nd\u00e9"));
-    assertEquals("\"\\ud83d\\uddf3\"", JsonLine.quote("\uD83D\uDDF3"));
+    assertEquals("{\"k\":\"a\\\"b\\\\c\\nd\\u00E9\"}", Json.line(Map.of("k", "a\"b\\c\nd\u00e9")));
+    assertEquals("{\"k\":\"\\uD83D\\uDDF3\"}", Json.line(Map.of("k", "\uD83D\uDDF3")));
   }
 
   @Test
