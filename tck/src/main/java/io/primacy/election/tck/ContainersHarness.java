@@ -10,7 +10,6 @@ import io.primacy.election.tck.internal.servers.ServerContainer;
 import io.primacy.election.tck.internal.servers.ServerGroup;
 import io.primacy.election.tck.internal.servers.ServerLog;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container.ExecResult;
@@ -39,12 +37,11 @@ import org.testcontainers.containers.GenericContainer;
  * <p>A container keeps its files and addresses across restarts, and is removed at the end. Its
  * output remains in {@code target/tck}.
  */
-public abstract class ContainersHarness implements BackendHarness {
+public abstract class ContainersHarness extends GroupHarness {
 
   private static final int MAX_PORT = 65_535;
   private static final int MAX_SERVERS = 9;
 
-  private final ElectionProvider provider;
   private final List<Server> servers;
   private final ServerGroup<Server> group;
   private volatile @Nullable ContainerEngine engine;
@@ -62,7 +59,7 @@ public abstract class ContainersHarness implements BackendHarness {
           "Expected up to %d servers and then a port from 1 to %d, but got %d servers and port %d."
               .formatted(MAX_SERVERS, MAX_PORT, servers, port));
     }
-    this.provider = provider;
+    super(provider);
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(n -> new Server(n, port)).toList();
     this.group =
         new ServerGroup<>(
@@ -122,19 +119,13 @@ public abstract class ContainersHarness implements BackendHarness {
     return group.guessLeader();
   }
 
-  static ServerGroup<?> groupOf(ContainersHarness harness) {
-    return harness.group;
+  @Override
+  final ServerGroup<?> group() {
+    return group;
   }
 
   protected final List<Server> servers() {
     return servers;
-  }
-
-  /**
-   * Returns the addresses through which a node reaches all servers, as {@code host:port,host:port}.
-   */
-  protected final String connect(String node) {
-    return group.network(node).connect();
   }
 
   /** Returns the addresses of all servers without proxies, for the tools of an operator. */
@@ -150,11 +141,6 @@ public abstract class ContainersHarness implements BackendHarness {
     return servers.stream().map(description).collect(joining(","));
   }
 
-  @Override
-  public final ElectionProvider provider() {
-    return provider;
-  }
-
   /**
    * Returns all faults that can be injected. {@link #compactLog}, {@link #refuseWrites} and {@link
    * #fillDisks} are included if the vendor overrides them. {@link #powerOffOneServer} needs Linux
@@ -167,21 +153,6 @@ public abstract class ContainersHarness implements BackendHarness {
       faults.remove(Fault.POWER_OFF_ONE_SERVER);
     }
     return faults;
-  }
-
-  @Override
-  public Duration lease() {
-    return ServerGroup.LEASE;
-  }
-
-  @Override
-  public Duration eventually() {
-    return ServerGroup.EVENTUALLY;
-  }
-
-  @Override
-  public int rulesAtOnce() {
-    return ServerGroup.RULES_AT_ONCE;
   }
 
   @Override
@@ -232,54 +203,6 @@ public abstract class ContainersHarness implements BackendHarness {
   }
 
   @Override
-  public Outage stopService() {
-    return group.killAll();
-  }
-
-  @Override
-  public Outage stopOneServer() throws Exception {
-    return group.kill(leader());
-  }
-
-  @Override
-  public Outage freezeOneServer() throws Exception {
-    return group.freeze(leader());
-  }
-
-  @Override
-  public Outage powerOffOneServer() throws Exception {
-    return group.powerOff(leader());
-  }
-
-  /**
-   * Returns fault injectors that freeze a server by pausing its container. If you override {@link
-   * #freezeOneServer}, the list is empty unless you override this method, too.
-   */
-  @Override
-  public List<ServerFaults> faultsOfEachServer() {
-    return group.faultsOfEachServer();
-  }
-
-  @Override
-  public Outage cutOff(String node) {
-    return group.network(node).cutOff();
-  }
-
-  @Override
-  public Outage disturb(String node, Fault fault) {
-    return group.network(node).disturb(fault);
-  }
-
-  /**
-   * Counts the requests that contain the given bytes. If the client encodes values, override this
-   * method and pass the encoded content to {@code super}.
-   */
-  @Override
-  public LongSupplier countRequests(String node, byte[] content) {
-    return group.network(node).countRequests(content);
-  }
-
-  @Override
   public void close() throws Exception {
     ContainerNetwork created = network;
     try (created) {
@@ -305,7 +228,7 @@ public abstract class ContainersHarness implements BackendHarness {
       this.number = number;
       this.managed =
           new ServerContainer(
-              ServerLog.create(provider.name(), number), ContainersHarness.this::engine, port);
+              ServerLog.create(provider().name(), number), ContainersHarness.this::engine, port);
     }
 
     /** Returns the server's number, starting at 1. */

@@ -8,12 +8,10 @@ import io.primacy.election.tck.internal.servers.ServerGroup;
 import io.primacy.election.tck.internal.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -24,9 +22,8 @@ import java.util.stream.IntStream;
  *
  * <p>The data of a server is deleted at the end. Its output remains in {@code target/tck}.
  */
-public abstract class ServersHarness implements BackendHarness {
+public abstract class ServersHarness extends GroupHarness {
 
-  private final ElectionProvider provider;
   private final List<Server> servers;
   private final ServerGroup<Server> group;
   private final Thread shutdownHook;
@@ -37,7 +34,7 @@ public abstract class ServersHarness implements BackendHarness {
    */
   @SuppressWarnings("this-escape") // Nothing calls the subclass before start().
   protected ServersHarness(ElectionProvider provider, int servers) {
-    this.provider = provider;
+    super(provider);
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(Server::new).toList();
     this.group =
         new ServerGroup<>(
@@ -81,19 +78,13 @@ public abstract class ServersHarness implements BackendHarness {
     return group.guessLeader();
   }
 
-  static ServerGroup<?> groupOf(ServersHarness harness) {
-    return harness.group;
+  @Override
+  final ServerGroup<?> group() {
+    return group;
   }
 
   protected final List<Server> servers() {
     return servers;
-  }
-
-  /**
-   * Returns the addresses through which a node reaches all servers, as {@code host:port,host:port}.
-   */
-  protected final String connect(String node) {
-    return group.network(node).connect();
   }
 
   /** Returns the addresses of all servers without proxies, for the tools of an operator. */
@@ -118,11 +109,6 @@ public abstract class ServersHarness implements BackendHarness {
     return ServerProcess.run(command);
   }
 
-  @Override
-  public final ElectionProvider provider() {
-    return provider;
-  }
-
   /**
    * Returns all faults that can be injected. {@link #compactLog} and {@link #refuseWrites} are
    * included if the vendor overrides them.
@@ -132,21 +118,6 @@ public abstract class ServersHarness implements BackendHarness {
     Set<Fault> faults = group.faults();
     faults.add(Fault.FILL_DISKS);
     return faults;
-  }
-
-  @Override
-  public Duration lease() {
-    return ServerGroup.LEASE;
-  }
-
-  @Override
-  public Duration eventually() {
-    return ServerGroup.EVENTUALLY;
-  }
-
-  @Override
-  public int rulesAtOnce() {
-    return ServerGroup.RULES_AT_ONCE;
   }
 
   @Override
@@ -163,11 +134,6 @@ public abstract class ServersHarness implements BackendHarness {
     group.startAll();
   }
 
-  @Override
-  public Outage stopService() {
-    return group.killAll();
-  }
-
   /*
    * Makes the operating system reject all file writes, as if the disk were full. Some servers
    * crash long after a write has failed, so ending the outage restarts all of them. They then know
@@ -179,51 +145,6 @@ public abstract class ServersHarness implements BackendHarness {
       server.process.rejectWrites();
     }
     return () -> group.killAll().end();
-  }
-
-  @Override
-  public Outage stopOneServer() throws Exception {
-    return group.kill(leader());
-  }
-
-  @Override
-  public Outage freezeOneServer() throws Exception {
-    return group.freeze(leader());
-  }
-
-  /**
-   * Returns fault injectors that suspend servers with signals. If you override {@link
-   * #freezeOneServer}, signals may not reach your servers, so the list is empty unless you override
-   * this method, too. Given an empty list, the kit tests whether signals reach the servers after
-   * all.
-   */
-  @Override
-  public List<ServerFaults> faultsOfEachServer() {
-    return group.faultsOfEachServer();
-  }
-
-  @Override
-  public Outage powerOffOneServer() throws Exception {
-    return group.powerOff(leader());
-  }
-
-  @Override
-  public Outage cutOff(String node) {
-    return group.network(node).cutOff();
-  }
-
-  @Override
-  public Outage disturb(String node, Fault fault) {
-    return group.network(node).disturb(fault);
-  }
-
-  /**
-   * Counts the requests that contain the given bytes. If the client encodes values, override this
-   * method and pass the encoded content to {@code super}.
-   */
-  @Override
-  public LongSupplier countRequests(String node, byte[] content) {
-    return group.network(node).countRequests(content);
   }
 
   @Override
@@ -240,7 +161,7 @@ public abstract class ServersHarness implements BackendHarness {
 
     private Server(int number) {
       this.number = number;
-      this.process = new ServerProcess(provider.name(), number, () -> command(this));
+      this.process = new ServerProcess(provider().name(), number, () -> command(this));
     }
 
     /** Returns the server's number, starting at 1. */

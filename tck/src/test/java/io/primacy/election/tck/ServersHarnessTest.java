@@ -150,7 +150,7 @@ class ServersHarnessTest {
   void withoutANamedLeaderEachServerIsStruckInTurn() throws Exception {
     harness.start();
     StoreServers servers =
-        new StoreServers(harness, Optional.of(ServersHarness.groupOf(harness)), false);
+        new StoreServers(harness, Optional.of(((GroupHarness) harness).group()), false);
     TckCluster cluster =
         new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
     List<Integer> stopped = new ArrayList<>();
@@ -177,7 +177,7 @@ class ServersHarnessTest {
     harness.namesTheSecond = true;
     harness.start();
     StoreServers servers =
-        new StoreServers(harness, Optional.of(ServersHarness.groupOf(harness)), false);
+        new StoreServers(harness, Optional.of(((GroupHarness) harness).group()), false);
     TckCluster cluster =
         new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
     List<Integer> remaining = new ArrayList<>(List.of(2, 1, 3));

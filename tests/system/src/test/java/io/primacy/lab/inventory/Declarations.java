@@ -10,6 +10,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -46,12 +47,23 @@ final class Declarations {
         lines.add(signature(constructor, "new"));
       }
     }
-    for (Method method : type.getDeclaredMethods()) {
-      if (isVisible(method.getModifiers()) && !isImplied(method)) {
-        lines.add(method(method));
-      }
-    }
+    methods(type)
+        .filter(method -> isVisible(method.getModifiers()) && !isImplied(method))
+        .forEach(method -> lines.add(method(method)));
     return lines;
+  }
+
+  /* To users, the members of a package-private superclass belong to the class that they can see. */
+  private static Optional<Class<?>> hiddenSuperclass(Class<?> type) {
+    return Optional.<Class<?>>ofNullable(type.getSuperclass())
+        .filter(parent -> !isVisible(parent.getModifiers()));
+  }
+
+  private static Stream<Method> methods(Class<?> type) {
+    Stream<Method> own = Stream.of(type.getDeclaredMethods());
+    return hiddenSuperclass(type)
+        .map(parent -> Stream.concat(own.filter(method -> !method.isBridge()), methods(parent)))
+        .orElse(own);
   }
 
   static boolean isVisible(int modifiers) {
@@ -81,7 +93,10 @@ final class Declarations {
 
   private static Stream<Type> parents(Class<?> type) {
     return Stream.concat(
-            Stream.ofNullable(type.isEnum() ? null : type.getGenericSuperclass()),
+            hiddenSuperclass(type)
+                .map(Declarations::parents)
+                .orElseGet(
+                    () -> Stream.ofNullable(type.isEnum() ? null : type.getGenericSuperclass())),
             Stream.of(type.getGenericInterfaces()))
         .filter(parent -> !IMPLIED_PARENTS.contains(parent));
   }

@@ -29,11 +29,6 @@ import java.util.stream.Stream;
  */
 public final class ServerGroup<S> {
 
-  // The defaults for the harness's lease(), eventually() and rulesAtOnce().
-  public static final Duration LEASE = Duration.ofSeconds(3);
-  public static final Duration EVENTUALLY = Duration.ofSeconds(20);
-  public static final int RULES_AT_ONCE = 8;
-
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 20;
 
@@ -112,6 +107,18 @@ public final class ServerGroup<S> {
         .map(leaderIndex ->
             IntStream.range(0, size()).filter(i -> i != leaderIndex).boxed().toList())
         .orElse(List.of());
+  }
+
+  public Outage killLeader() throws Exception {
+    return kill(leaderLookup.call());
+  }
+
+  public Outage freezeLeader() throws Exception {
+    return freeze(leaderLookup.call());
+  }
+
+  public Outage powerOffLeader() throws Exception {
+    return powerOff(leaderLookup.call());
   }
 
   public Outage killAt(int index) {
