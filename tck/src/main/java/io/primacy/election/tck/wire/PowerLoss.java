@@ -32,6 +32,9 @@ public final class PowerLoss implements Outage {
 
   private static final long BIND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Short, because peers see refused connections meanwhile. */
+  private static final long BIND_RETRY_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
   private static final long NO_PROCESS = 0;
 
   private final long pid;
@@ -55,10 +58,14 @@ public final class PowerLoss implements Outage {
     return loss;
   }
 
-  /** Silences the ports of a server that has already ended. */
+  /**
+   * Silences the ports of a server that has ended or was just killed, once the kernel frees them.
+   */
   public static PowerLoss afterEnd(List<Integer> ports) throws IOException {
     PowerLoss loss = new PowerLoss(NO_PROCESS, List.copyOf(ports));
-    loss.silencePorts();
+    for (int port : ports) {
+      loss.takeOver(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
     return loss;
   }
 
@@ -93,9 +100,16 @@ public final class PowerLoss implements Outage {
       try {
         fillAcceptQueue(address);
       } catch (ConnectException nobodyListens) {
-        standIns.add(listen(address));
-        fillAcceptQueue(address);
+        takeOver(address);
       }
+    }
+  }
+
+  private void takeOver(InetSocketAddress address) throws IOException {
+    standIns.add(listen(address));
+    // Other kernels may refuse connections to a full queue. There, the port just never answers.
+    if (System.getProperty("os.name").equals("Linux")) {
+      fillAcceptQueue(address);
     }
   }
 
@@ -109,8 +123,7 @@ public final class PowerLoss implements Outage {
       try {
         return new ServerSocket(address.getPort(), 1, address.getAddress());
       } catch (BindException e) {
-        if (System.nanoTime() - deadline > 0
-            || !WireThreads.sleep(TimeUnit.MILLISECONDS.toNanos(1))) {
+        if (System.nanoTime() - deadline > 0 || !WireThreads.sleep(BIND_RETRY_NANOS)) {
           throw e;
         }
       }

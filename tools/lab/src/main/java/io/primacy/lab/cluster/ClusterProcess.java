@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.tck.internal.wire.TcpProxy;
+import io.primacy.election.tck.wire.PowerLoss;
 import io.primacy.testing.Platform;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ public final class ClusterProcess {
   private int runs;
   private @Nullable LaunchedProcess process;
   private @Nullable Suspension suspension;
-  private @Nullable SilentPorts silentPorts;
+  private @Nullable PowerLoss powerLoss;
   private @Nullable ThreadLimit threadLimit;
 
   /** Something to wait for while a process is frozen. */
@@ -93,9 +95,13 @@ public final class ClusterProcess {
 
   /** Starts the process. Additional arguments apply to this run only. */
   public void start(String... additional) {
-    if (silentPorts != null) {
-      silentPorts.close();
-      silentPorts = null;
+    if (powerLoss != null) {
+      try {
+        powerLoss.end();
+      } catch (Exception e) {
+        throw new ClusterException("Cannot release the ports of " + name() + ": " + e + ".");
+      }
+      powerLoss = null;
     }
     runs++;
     process = launcher.start(runs, List.of(additional));
@@ -118,7 +124,11 @@ public final class ClusterProcess {
   public void powerOff(List<Integer> ports, Duration limit) throws InterruptedException {
     LaunchedProcess running = running();
     running.kill();
-    silentPorts = SilentPorts.takeOver(ports);
+    try {
+      powerLoss = PowerLoss.afterEnd(ports);
+    } catch (IOException e) {
+      throw new ClusterException("Cannot take over ports " + ports + ": " + e.getMessage() + ".");
+    }
     record(Timeline.Action.POWERED_OFF, "kill -9 " + running.pid() + ", its ports do not answer");
     awaitEnd(running, limit);
   }
