@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes.internal.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -324,6 +325,13 @@ final class AccessTest {
     assertThat(problem).contains(expected);
     assertThat(problem).contains(file.toString());
     assertThat(problem).doesNotContain("secret");
+  }
+
+  @Test
+  void aFileInAnotherEncodingIsRefusedForThatReason() throws IOException {
+    Path file = Files.writeString(write("config", ""), FILE + "# gr\u00fcn\n", ISO_8859_1);
+
+    assertThat(problem("kubeconfig", file.toString())).contains(file.toString(), "UTF-8");
   }
 
   @Test
