@@ -45,7 +45,7 @@ services:
       - --config=/conf/node.conf
     environment: { NODE: n1 }
     volumes: &files
-      - ./election-node/target/dist:/primacy:ro
+      - ./extensions/node/target/dist:/primacy:ro
       - ./tests/system/containers/node.conf:/conf/node.conf:ro
   n2:
     <<: *node

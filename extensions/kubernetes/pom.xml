@@ -6,6 +6,7 @@
     <groupId>io.primacy</groupId>
     <artifactId>primacy</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>primacy-election-kubernetes</artifactId>

@@ -6,6 +6,7 @@
     <groupId>io.primacy</groupId>
     <artifactId>primacy</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>primacy-election-node</artifactId>
@@ -18,6 +19,7 @@
     <!-- Atomix is in maintenance mode, so it is not part of the distribution. -->
     <backends.atomix>${project.build.directory}/dist-atomix</backends.atomix>
     <backends.of.only.store>${backends}</backends.of.only.store>
+    <folder.of.only.store>${project.basedir}/../../election-${only.store}</folder.of.only.store>
     <allowed.modules>io.primacy:primacy-election-service</allowed.modules>
     <tests.processes>${tests.heavy.processes}</tests.processes>
   </properties>
@@ -208,7 +210,7 @@
             <configuration>
               <rules>
                 <requireFilesExist>
-                  <message>The node's stores have not been built. Add -am, as in: ./mvnw -pl election-node -am package</message>
+                  <message>The node's stores have not been built. Add -am, as in: ./mvnw -pl extensions/node -am package</message>
                 </requireFilesExist>
               </rules>
             </configuration>
@@ -344,12 +346,12 @@
                   <rules>
                     <requireFilesExist>
                       <files>
-                        <file>${project.basedir}/../election-zookeeper/target/backend</file>
-                        <file>${project.basedir}/../election-mysql/target/backend</file>
-                        <file>${project.basedir}/../election-postgres/target/backend</file>
-                        <file>${project.basedir}/../election-kubernetes/target/backend</file>
-                        <file>${project.basedir}/../election-raft/target/backend</file>
-                        <file>${project.basedir}/../election-atomix/target/backend</file>
+                        <file>${project.basedir}/../../election-zookeeper/target/backend</file>
+                        <file>${project.basedir}/../mysql/target/backend</file>
+                        <file>${project.basedir}/../postgres/target/backend</file>
+                        <file>${project.basedir}/../kubernetes/target/backend</file>
+                        <file>${project.basedir}/../../election-raft/target/backend</file>
+                        <file>${project.basedir}/../../election-atomix/target/backend</file>
                       </files>
                     </requireFilesExist>
                   </rules>
@@ -365,27 +367,27 @@
                 <configuration>
                   <resources>
                     <resource>
-                      <directory>${project.basedir}/../election-zookeeper/target/backend</directory>
+                      <directory>${project.basedir}/../../election-zookeeper/target/backend</directory>
                       <targetPath>${backends}/zookeeper</targetPath>
                     </resource>
                     <resource>
-                      <directory>${project.basedir}/../election-mysql/target/backend</directory>
+                      <directory>${project.basedir}/../mysql/target/backend</directory>
                       <targetPath>${backends}/mysql</targetPath>
                     </resource>
                     <resource>
-                      <directory>${project.basedir}/../election-postgres/target/backend</directory>
+                      <directory>${project.basedir}/../postgres/target/backend</directory>
                       <targetPath>${backends}/postgres</targetPath>
                     </resource>
                     <resource>
-                      <directory>${project.basedir}/../election-kubernetes/target/backend</directory>
+                      <directory>${project.basedir}/../kubernetes/target/backend</directory>
                       <targetPath>${backends}/kubernetes</targetPath>
                     </resource>
                     <resource>
-                      <directory>${project.basedir}/../election-raft/target/backend</directory>
+                      <directory>${project.basedir}/../../election-raft/target/backend</directory>
                       <targetPath>${backends}/raft</targetPath>
                     </resource>
                     <resource>
-                      <directory>${project.basedir}/../election-atomix/target/backend</directory>
+                      <directory>${project.basedir}/../../election-atomix/target/backend</directory>
                       <targetPath>${backends.atomix}/atomix</targetPath>
                     </resource>
                   </resources>
@@ -430,7 +432,7 @@
                   <rules>
                     <requireFilesExist>
                       <files>
-                        <file>${project.basedir}/../election-${only.store}/target/backend</file>
+                        <file>${folder.of.only.store}/target/backend</file>
                       </files>
                     </requireFilesExist>
                   </rules>
@@ -446,7 +448,7 @@
                 <configuration>
                   <resources>
                     <resource>
-                      <directory>${project.basedir}/../election-${only.store}/target/backend</directory>
+                      <directory>${folder.of.only.store}/target/backend</directory>
                       <targetPath>${backends.of.only.store}/${only.store}</targetPath>
                     </resource>
                   </resources>
@@ -456,6 +458,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>only-an-extension</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../${only.store}/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <folder.of.only.store>${project.basedir}/../${only.store}</folder.of.only.store>
+      </properties>
     </profile>
     <profile>
       <id>only-atomix</id>

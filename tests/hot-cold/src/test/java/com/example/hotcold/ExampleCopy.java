@@ -28,7 +28,7 @@ final class ExampleCopy implements AutoCloseable {
           "--add-opens=java.base/java.util=ALL-UNNAMED",
           "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
 
-  private static final Path NODE = Path.of("../../election-node/target").toAbsolutePath();
+  private static final Path NODE = Path.of("../../extensions/node/target").toAbsolutePath();
   private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:|clientPort=)\\d+");
 
   private final Path directory;

@@ -30,11 +30,7 @@ final class Launcher {
     for (String entry : classPath.split(File.pathSeparator, -1)) {
       Path path = Path.of(entry);
       if (path.startsWith(ROOT)) {
-        Path module = ROOT.relativize(path);
-        // Older clones have the integrations at their top level.
-        boolean isFlat =
-            module.startsWith("integrations") && !Files.exists(primacy.resolve(module));
-        Path built = primacy.resolve(isFlat ? module.subpath(1, module.getNameCount()) : module);
+        Path built = inClone(primacy, ROOT.relativize(path).toString());
         assertThat(built).as("a built module of Primacy").exists();
         ownCode.add(built.toString());
       } else {
@@ -48,6 +44,15 @@ final class Launcher {
     archive =
         TARGET.resolve(
             "libraries-%x.jsa".formatted((libraries + " " + Runtime.version()).hashCode()));
+  }
+
+  /* Preview 14 has the extensions in other folders. */
+  private static Path inClone(Path clone, String file) {
+    return clone.resolve(
+        Files.exists(clone.resolve("extensions"))
+            ? file
+            : file.replaceFirst("^extensions/(?=fence|guice|spring)", "integrations/")
+                .replaceFirst("^extensions/", "election-"));
   }
 
   JavaCommand command() {

@@ -49,17 +49,17 @@ class CommonPoolTest {
       strings = {
         "election-api",
         "election-atomix",
-        "election-jdbc",
-        "election-kubernetes",
-        "election-mysql",
-        "election-node",
-        "election-postgres",
+        "extensions/jdbc",
+        "extensions/kubernetes",
+        "extensions/mysql",
+        "extensions/node",
+        "extensions/postgres",
         "election-raft",
-        "election-service",
+        "extensions/service",
         "election-zookeeper",
-        "integrations/fence-jdbc",
-        "integrations/guice",
-        "integrations/spring-boot-starter"
+        "extensions/fence-jdbc",
+        "extensions/guice",
+        "extensions/spring-boot-starter"
       })
   void noCallUsesTheCommonPool(String module) {
     RULE.check(new ClassFileImporter().importPath(Path.of("../..", module, "target", "classes")));

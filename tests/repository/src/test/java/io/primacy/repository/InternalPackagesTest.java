@@ -39,9 +39,9 @@ class InternalPackagesTest {
   @SuppressWarnings("ImmutableEnumChecker") // Nothing changes the imported classes.
   enum Artifact {
     CORE("election-api", "io.primacy.election.core"),
-    STARTER("integrations/spring-boot-starter", "io.primacy.spring.internal"),
+    STARTER("extensions/spring-boot-starter", "io.primacy.spring.internal"),
     KIT("tck", "io.primacy.election.tck.internal"),
-    KUBERNETES("election-kubernetes", "io.primacy.election.kubernetes.internal");
+    KUBERNETES("extensions/kubernetes", "io.primacy.election.kubernetes.internal");
 
     final Path directory;
     final String internal;

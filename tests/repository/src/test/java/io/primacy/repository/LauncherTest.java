@@ -262,14 +262,15 @@ class LauncherTest {
   @Tag("slow")
   @CsvSource({
     "status, election-raft, true",
-    "status, integrations/spring-boot-starter, false",
+    "status, extensions/postgres, true",
+    "status, extensions/spring-boot-starter, false",
     "demo, election-zookeeper, true",
     "demo, tools/lab, true",
     "bench, tools/bench, true",
     "bench, election-raft, true",
     "bench, tools/lab, true",
-    "bench, integrations/fence-jdbc, true",
-    "bench, integrations/spring-boot-starter, true",
+    "bench, extensions/fence-jdbc, true",
+    "bench, extensions/spring-boot-starter, true",
     "bench, tck, true",
     "bench, tests/spring-application, true"
   })
@@ -296,11 +297,11 @@ class LauncherTest {
     "flows, -Donly.store=postgres -Dwith.server.postgres -pl tools/lab",
     "flows --backend MYSQL, -Donly.store=mysql -Dwith.server.mysql -pl tools/lab",
     "bench, -Dbench -Dwith.server.postgres -Dwith.server.mysql -pl tools/bench",
-    "status, -pl election-node",
-    "status --url jdbc:postgresql://db1/app, -Donly.store=postgres -pl election-node",
-    "watch --url=jdbc:mariadb://db1/app, -Donly.store=mysql -pl election-node",
-    "serve --url zookeeper://zk1:2181, -Donly.store=zookeeper -pl election-node",
-    "status --url etcd://e1:2379, -pl election-node",
+    "status, -pl extensions/node",
+    "status --url jdbc:postgresql://db1/app, -Donly.store=postgres -pl extensions/node",
+    "watch --url=jdbc:mariadb://db1/app, -Donly.store=mysql -pl extensions/node",
+    "serve --url zookeeper://zk1:2181, -Donly.store=zookeeper -pl extensions/node",
+    "status --url etcd://e1:2379, -pl extensions/node",
     "help demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab"
   })
   void aCommandBuildsOnlyWhatItNeeds(String command, String options) throws Exception {
@@ -331,7 +332,7 @@ class LauncherTest {
     String inTree = launcherOfASourceTree();
     assertThat(run("bash", inTree, "demo")).contains("first use");
     Path inLab = Files.createFile(tree().resolve("tools/lab/target/dist/in-use"));
-    Path inNode = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
+    Path inNode = Files.createFile(tree().resolve("extensions/node/target/dist/in-use"));
 
     assertThat(run("bash", inTree, "demo", "--backend", "raft")).contains("first use");
     assertThat(run("bash", inTree, "status")).as("it needs all stores").contains("first use");
@@ -345,7 +346,7 @@ class LauncherTest {
   void theLastBuildIsKeptIfTheToolsAreTooOldForANewOne() throws Exception {
     String inTree = launcherOfASourceTree();
     assertThat(run("bash", inTree, "status")).contains("first use");
-    Path built = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
+    Path built = Files.createFile(tree().resolve("extensions/node/target/dist/in-use"));
     Files.setLastModifiedTime(
         tree().resolve("pom.xml"), FileTime.from(Instant.now().plusSeconds(60)));
     Files.writeString(tree().resolve("mvnw"), "#!/bin/sh\necho 'mvnw: too old' >&2\nexit 1\n");

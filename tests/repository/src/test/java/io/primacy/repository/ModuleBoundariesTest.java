@@ -54,15 +54,15 @@ class ModuleBoundariesTest {
                       "election-api",
                       "tck",
                       "election-zookeeper",
-                      "election-jdbc",
-                      "election-postgres",
-                      "election-mysql",
-                      "election-kubernetes",
+                      "extensions/jdbc",
+                      "extensions/postgres",
+                      "extensions/mysql",
+                      "extensions/kubernetes",
                       "election-raft",
                       "election-atomix",
-                      "integrations/fence-jdbc",
-                      "election-service",
-                      "election-node")
+                      "extensions/fence-jdbc",
+                      "extensions/service",
+                      "extensions/node")
                   .map(module -> Path.of("../..", module, "target", "classes"))
                   .toList());
 

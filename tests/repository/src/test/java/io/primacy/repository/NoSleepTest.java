@@ -22,7 +22,7 @@ class NoSleepTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
   /* These modules are programs with their own threads. The others run inside applications. */
-  private static final List<String> PROGRAMS = List.of("election-node", "tools", "tck", "tests");
+  private static final List<String> PROGRAMS = List.of("extensions/node", "tools", "tck", "tests");
 
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
@@ -31,7 +31,7 @@ class NoSleepTest {
   void theLibraryNeverSleeps() {
     List<Path> library =
         javaFiles("src/main").stream()
-            .filter(file -> !PROGRAMS.contains(ROOT.relativize(file).getName(0).toString()))
+            .filter(file -> PROGRAMS.stream().noneMatch(ROOT.relativize(file)::startsWith))
             .toList();
     assertEquals(List.of(), matches(library, SLEEP));
   }

@@ -23,12 +23,12 @@ class AuditPageTest {
   private static final List<String> OTHER_MODULES =
       List.of(
           "election-api",
-          "election-jdbc",
-          "election-node",
-          "election-postgres",
-          "election-service",
-          "integrations/fence-jdbc",
-          "integrations/spring-boot-starter",
+          "extensions/jdbc",
+          "extensions/node",
+          "extensions/postgres",
+          "extensions/service",
+          "extensions/fence-jdbc",
+          "extensions/spring-boot-starter",
           "tests/simulation");
   private static final List<String> PACKAGES =
       List.of(

@@ -66,8 +66,8 @@ class SystemdTest {
   void systemdRestartsACrashedNodeAndStopsItInOrder() throws Exception {
     copy("packaging/primacy", "opt/primacy/primacy");
     copy("packaging/launcher.sh", "opt/primacy/launcher.sh");
-    copy("election-node/target/dist/lib", "opt/primacy/lib");
-    copy("election-node/target/dist/backends/raft", "opt/primacy/backends/raft");
+    copy("extensions/node/target/dist/lib", "opt/primacy/lib");
+    copy("extensions/node/target/dist/backends/raft", "opt/primacy/backends/raft");
     write("etc/primacy/n1.conf", NODE.formatted(FreePorts.one()));
     // Without the services of a whole machine.
     String alone = unit.replaceAll("(?m)^(Wants|After)=.*", "");

@@ -1,5 +1,6 @@
 package io.primacy.lab;
 
+import io.primacy.testing.Modules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -48,13 +49,8 @@ class ResultsPageTest {
   void thePageListsTheExistingStores() throws IOException {
     Set<String> stores = found(ROW, Files.readString(PAGE));
 
-    for (Path module : modules()) {
-      String name = module.getFileName().toString();
-      if (name.startsWith("election-") && Files.exists(module.resolve(SERVICE))) {
-        String backend = name.replace("election-", "");
-        assertThat(stores).contains(backend);
-      }
-    }
+    assertThat(stores.stream().map(store -> Modules.folderOf("election-" + store)))
+        .containsAll(publishedStores());
   }
 
   @Test
@@ -63,11 +59,8 @@ class ResultsPageTest {
         ROW_OF_README.matcher(Files.readString(ROOT.resolve("README.md"))).results().toList();
     List<String> page = Files.readAllLines(PAGE);
 
-    assertThat(rows.stream().map(row -> ROOT.resolve("election-" + row.group(1))))
-        .containsExactlyInAnyOrderElementsOf(
-            children(ROOT).stream()
-                .filter(module -> Files.exists(module.resolve(SERVICE)))
-                .toList());
+    assertThat(rows.stream().map(row -> Modules.folderOf("election-" + row.group(1))))
+        .containsExactlyInAnyOrderElementsOf(publishedStores());
     for (MatchResult row : rows) {
       assertThat(page)
           .filteredOn(line -> line.startsWith("| " + row.group(1) + " |"))
@@ -110,8 +103,15 @@ class ResultsPageTest {
         .collect(Collectors.toSet());
   }
 
+  private static List<Path> publishedStores() {
+    return modules().stream()
+        .filter(module -> !module.startsWith(ROOT.resolve("examples")))
+        .filter(module -> Files.exists(module.resolve(SERVICE)))
+        .toList();
+  }
+
   private static List<Path> modules() {
-    return Stream.of(ROOT, ROOT.resolve("examples"))
+    return Stream.of(ROOT, ROOT.resolve("extensions"), ROOT.resolve("examples"))
         .flatMap(folder -> children(folder).stream())
         .filter(module -> Files.exists(module.resolve("pom.xml")))
         .toList();

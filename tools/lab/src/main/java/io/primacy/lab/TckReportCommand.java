@@ -91,10 +91,9 @@ final class TckReportCommand implements Callable<Integer> {
 
   /** The folders with the reports of the modules of a project. */
   private static List<Path> ofModules(Path root) {
-    Path examples = root.resolve("examples");
-    return Stream.concat(
-            children(root).stream(),
-            Files.isDirectory(examples) ? children(examples).stream() : Stream.empty())
+    return Stream.of(root, root.resolve("extensions"), root.resolve("examples"))
+        .filter(Files::isDirectory)
+        .flatMap(folder -> children(folder).stream())
         .map(module -> module.resolve("target/tck"))
         .filter(Files::isDirectory)
         .toList();

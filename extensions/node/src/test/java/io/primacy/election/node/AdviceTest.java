@@ -78,7 +78,7 @@ class AdviceTest {
     for (Path source : mainSources()) {
       String code = Files.readString(source);
       if (code.contains("LOG.log(")
-          && !source.startsWith("../election-node")
+          && !source.startsWith("../node")
           && ADVICE
               .matcher(messages(code))
               .results()
@@ -94,10 +94,10 @@ class AdviceTest {
 
   private static List<Path> mainSources() throws IOException {
     List<Path> sources = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(Path.of(".."));
-        Stream<Path> integrations = Files.list(Path.of("../integrations"))) {
+    try (Stream<Path> modules = Files.list(Path.of("../.."));
+        Stream<Path> extensions = Files.list(Path.of(".."))) {
       for (Path root :
-          Stream.concat(modules, integrations)
+          Stream.concat(modules, extensions)
               .map(module -> module.resolve("src/main/java"))
               .filter(Files::isDirectory)
               .toList()) {

@@ -128,7 +128,7 @@ class LaunchedNodeTest {
             "bash",
             "-euc",
             "source \"$0\"; read_user_options -Xmx64m \"${@:4}\"; exec_java \"$@\"",
-            Path.of("../packaging/launcher.sh").toAbsolutePath().toString(),
+            Path.of("../../packaging/launcher.sh").toAbsolutePath().toString(),
             System.getProperty("primacy.backends"),
             System.getProperty("java.class.path"),
             Main.class.getName());

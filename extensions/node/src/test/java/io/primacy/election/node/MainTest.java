@@ -172,7 +172,7 @@ class MainTest {
   @Test
   void helpGroupsTheCommandsAsTheManualDoes() throws IOException {
     List<String> rows =
-        Files.readAllLines(Path.of("..", "docs", "reference", "commands.md")).stream()
+        Files.readAllLines(Path.of("..", "..", "docs", "reference", "commands.md")).stream()
             .dropWhile(line -> !line.startsWith("| ---"))
             .skip(1)
             .takeWhile(line -> line.startsWith("|"))

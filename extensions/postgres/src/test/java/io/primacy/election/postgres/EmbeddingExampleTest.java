@@ -121,7 +121,7 @@ class EmbeddingExampleTest {
   }
 
   private static String example() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "start", "plain-java.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "start", "plain-java.md"));
     String[] blocks = page.split("```java\n", -1);
     String program = blocks[1].split("```", -1)[0];
     String onPostgres = blocks[2].split("```", -1)[0];

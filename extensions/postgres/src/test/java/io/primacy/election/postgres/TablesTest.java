@@ -105,7 +105,7 @@ final class TablesTest {
   /* With both roles of the page, in a database without a schema. */
   @Test
   void theSqlOfTheDocumentationIsComplete() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "stores", "postgres.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "stores", "postgres.md"));
     String begin = "```sql\nCREATE SCHEMA IF NOT EXISTS primacy;";
     String sql = page.substring(page.indexOf(begin) + "```sql".length());
     sql(server, "CREATE ROLE documented_node LOGIN; CREATE ROLE documented_reader LOGIN");

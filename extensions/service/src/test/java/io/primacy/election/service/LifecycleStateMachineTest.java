@@ -156,7 +156,7 @@ class LifecycleStateMachineTest {
             .map(way -> way.from().phase() + " " + way.to().phase())
             .collect(Collectors.toCollection(TreeSet::new));
 
-    String document = Files.readString(Path.of("..", "docs", "reference", "lifecycle.md"));
+    String document = Files.readString(Path.of("..", "..", "docs", "reference", "lifecycle.md"));
     Set<String> told =
         Pattern.compile("^\\| `([A-Z]+)` \\| `([A-Z]+)` \\|", Pattern.MULTILINE)
             .matcher(document)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InventoryTest {
 
   /** Programs use its commands, not its classes. */
-  private static final String NODE = "election-node";
+  private static final String NODE = "extensions/node";
 
   private static final Path ROOT = InventoryCheck.ROOT;
 
@@ -41,7 +41,7 @@ class InventoryTest {
     build.addAll(
         ConfigurationKeys.ofSpring(
             ROOT.resolve(
-                "integrations/spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json")));
+                "extensions/spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json")));
     build.addAll(files.variables());
     build.addAll(LogSettings.all());
     InventoryCheck.check(Inventory.SETTINGS, build);

@@ -36,7 +36,7 @@ final class ProjectFiles {
           "(?:Protect|Private|Restrict|SystemCall|NoNew|Lock|Capability|Ambient|RemoveIPC|UMask).*");
 
   private static final String FENCE_SQL =
-      "integrations/fence-jdbc/src/main/resources/io/primacy/fence/jdbc/";
+      "extensions/fence-jdbc/src/main/resources/io/primacy/fence/jdbc/";
 
   private final Path root;
 
@@ -119,7 +119,7 @@ final class ProjectFiles {
     Path home = directory.resolve("home");
     Path build = directory.resolve("dist");
     Files.createDirectories(build.resolve("lib"));
-    for (String store : names(root.resolve("election-node/target/dist/backends"))) {
+    for (String store : names(root.resolve("extensions/node/target/dist/backends"))) {
       Files.createDirectories(build.resolve("backends").resolve(store));
     }
     ProcessBuilder copy = new ProcessBuilder("bash", "-euc", script.substring(start, end));

@@ -30,7 +30,7 @@ import tools.jackson.databind.ObjectMapper;
  */
 final class SpringEndpoint {
 
-  private static final String CLASSES = "integrations/spring-boot-starter/target/classes/";
+  private static final String CLASSES = "extensions/spring-boot-starter/target/classes/";
 
   private SpringEndpoint() {}
 

@@ -1,5 +1,6 @@
 package io.primacy.lab.manual;
 
+import io.primacy.testing.Modules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +51,7 @@ final class ManualFirstScreenTest {
         .anyMatch(module -> above.contains(module.replace("election-", "provider = ")));
     String classPath =
         Stream.concat(modules.stream(), Stream.of("election-api")) // Both depend on it.
-            .map(module -> Snippet.ROOT.resolve(module + "/target/classes").toString())
+            .map(module -> Modules.folderOf(module).resolve("target/classes").toString())
             .collect(joining(File.pathSeparator));
     String example = Snippet.find("README.md", "Elections.open").text();
     Path source =

@@ -76,7 +76,7 @@ public enum Template {
 
   /* Guice and Spring Boot stay off this module's class path, which its other tests give to nodes. */
   List<Path> libraries() {
-    Path target = Snippet.ROOT.resolve(Path.of("integrations", integration, "target"));
+    Path target = Snippet.ROOT.resolve(Path.of("extensions", integration, "target"));
     List<Path> libraries = new ArrayList<>(List.of(target.resolve("classes")));
     Path listed = target.resolve("compile-class-path.txt");
     if (Files.exists(listed)) {

@@ -1,5 +1,6 @@
 package io.primacy.lab.startup;
 
+import io.primacy.testing.Modules;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Elections;
@@ -52,7 +53,7 @@ class MissingClassTest {
   private static URL[] jarsWithout(String excluded, String store) throws IOException {
     List<URL> urls = new ArrayList<>();
     try (var jars =
-        Files.newDirectoryStream(Path.of("../../election-" + store, "target/backend"))) {
+        Files.newDirectoryStream(Modules.folderOf("election-" + store).resolve("target/backend"))) {
       for (Path jar : jars) {
         if (!jar.getFileName().toString().startsWith(excluded)) {
           urls.add(jar.toUri().toURL());

@@ -1,5 +1,6 @@
 package io.primacy.lab.startup;
 
+import io.primacy.testing.Modules;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -83,7 +84,7 @@ class ModularApplicationTest {
   }
 
   private Process start(ClusterStore store, String node) throws Exception {
-    String libraries = "../../election-" + store.provider() + "/target/backend/*";
+    String libraries = Modules.folderOf("election-" + store.provider()) + "/target/backend/*";
     JavaCommand command =
         JavaCommand.of("--module=app/app.Main")
             .options("-p", classes + File.pathSeparator + location(Elections.class))

@@ -189,7 +189,7 @@ public final class Cluster implements AutoCloseable {
     all.add("-Djdk.serialFilter=!*"); // Stricter than ./primacy, which permits JMX.
     Optional<Path> build = build(name);
     if (build.isPresent()) {
-      Path node = build.get().resolve("election-node/target");
+      Path node = nodeTargetOf(build.get());
       all.addAll(
           javaArguments(
               node.resolve("dist/conf") + ":" + librariesOf(build.get()) + "/*", List.of()));
@@ -297,5 +297,13 @@ public final class Cluster implements AutoCloseable {
   /** Where a built source tree has the lab's jars. */
   public static Path librariesOf(Path tree) {
     return tree.resolve("tools/lab/target/dist/lib");
+  }
+
+  /** Returns where a source tree builds its node and stores. Preview 14 has no extensions folder. */
+  public static Path nodeTargetOf(Path tree) {
+    return tree.resolve(
+        Files.exists(tree.resolve("extensions/node/pom.xml"))
+            ? "extensions/node/target"
+            : "election-node/target");
   }
 }

@@ -21,7 +21,7 @@ final class EarlierBuild {
       throw new ParameterException(
           command.commandLine(), option + " = " + earlier + ": not built. " + build + ".");
     }
-    Path node = earlier.resolve("election-node/target");
+    Path node = Cluster.nodeTargetOf(earlier);
     if (Stream.of("dist/backends", "dist-atomix")
         .noneMatch(stores -> Files.isDirectory(node.resolve(stores).resolve(store.provider())))) {
       throw new ParameterException(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Any file content yields either a configuration or a list of problems. */
 class ConfigFuzzTest {
 
-  private static final Path EXAMPLES = Path.of("..", "docs", "examples");
+  private static final Path EXAMPLES = Path.of("..", "..", "docs", "examples");
   private static final String SECRET = "Hunter2Hunter2";
   private static final String LINE = "\n      password = " + SECRET + "\n";
 

@@ -40,7 +40,7 @@ import tools.jackson.databind.ObjectMapper;
 class DifficultValuesTest {
 
   private static final Path VALUES =
-      Path.of("..", "tests", "system", "src", "test", "resources", "difficult-values.json");
+      Path.of("..", "..", "tests", "system", "src", "test", "resources", "difficult-values.json");
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Providers STORES = InstalledBackends.providers();
 

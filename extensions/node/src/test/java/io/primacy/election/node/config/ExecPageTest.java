@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ExecPageTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "start", "exec.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "start", "exec.md");
   private static final Pattern HOCON = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 
   @Test

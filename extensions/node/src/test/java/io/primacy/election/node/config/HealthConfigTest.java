@@ -37,7 +37,7 @@ class HealthConfigTest {
 
   @Test
   void theDocumentedExampleIsValid() {
-    NodeConfig config = NodeConfig.read(Path.of("..", "docs", "examples", "health.conf"));
+    NodeConfig config = NodeConfig.read(Path.of("..", "..", "docs", "examples", "health.conf"));
 
     assertEquals(
         CheckConfig.types().stream().map(CheckConfig.Type::name).sorted().toList(),

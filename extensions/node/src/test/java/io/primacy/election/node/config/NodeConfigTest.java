@@ -77,7 +77,7 @@ class NodeConfigTest {
 
   @Test
   void theDocumentedExampleIsValidOnlyOnceItIsEdited() throws IOException {
-    String example = Files.readString(Path.of("..", "docs", "examples", "node.conf"));
+    String example = Files.readString(Path.of("..", "..", "docs", "examples", "node.conf"));
     String named = example.replace("${PRIMACY_NODE}", "n1");
     String placed = example.replace("${STORE_URL}", "\"jdbc:postgresql://db/app\"");
     assertThat(problems(named)).singleElement().asString().contains("${STORE_URL} has no value");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The documented examples as editors save them. */
 class SavedExamplesTest {
 
-  private static final Path EXAMPLES = Path.of("..", "docs", "examples");
+  private static final Path EXAMPLES = Path.of("..", "..", "docs", "examples");
 
   private static final String VARIABLES =
       "PRIMACY_NODE = n1\nSTORE_URL = \"jdbc:postgresql://db/app\"\n";

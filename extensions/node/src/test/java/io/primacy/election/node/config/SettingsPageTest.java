@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the settings reference with the inventory, which another test keeps up to date. */
 class SettingsPageTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "reference", "settings.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "settings.md");
 
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
   private static final Pattern ENTRY =

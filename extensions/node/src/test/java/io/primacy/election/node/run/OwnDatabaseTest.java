@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class OwnDatabaseTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "develop", "health-checks.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "develop", "health-checks.md");
   private static final Path THIS =
       Path.of("src", "test", "java", OwnDatabaseTest.class.getName().replace('.', '/') + ".java");
   private static final Pattern JAVA =

@@ -52,7 +52,7 @@ import tools.jackson.databind.JsonNode;
     disabledReason = KubernetesServer.MISSING)
 final class LeaderServiceTest {
 
-  private static final Path EXAMPLES = Path.of("../examples/kubernetes").toAbsolutePath();
+  private static final Path EXAMPLES = Path.of("../../examples/kubernetes").toAbsolutePath();
   private static final String SLICE =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/payments-leader";
   private static final String APPLY = "kubectl apply -f '" + EXAMPLES + "/leader-service.yaml'";

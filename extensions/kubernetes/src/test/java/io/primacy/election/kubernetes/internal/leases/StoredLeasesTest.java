@@ -46,7 +46,7 @@ import tools.jackson.databind.node.ObjectNode;
 @ValueSource(strings = {"preview-2", "preview-14"})
 final class StoredLeasesTest {
 
-  private static final Path STORED = Path.of("../tests/system/src/test/resources/stored");
+  private static final Path STORED = Path.of("../../tests/system/src/test/resources/stored");
 
   @Parameter private String release;
   @TempDir Path directory;

@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("service")
 final class StoredRecoveryMarksTest {
 
-  private static final Path STORED = Path.of("../tests/system/src/test/resources/stored");
+  private static final Path STORED = Path.of("../../tests/system/src/test/resources/stored");
 
   @TempDir Path directory;
   @AutoClose private FakeKubernetes kubernetes;
