@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,6 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("soak")
+@ResourceLock(Browser.ONE_AT_A_TIME)
 class StatusPageFreshnessTest {
 
   private static final String HAS_GREEN =
@@ -211,7 +213,7 @@ class StatusPageFreshnessTest {
     page.open(cluster(ledger).put("age_ms", 500));
 
     browser.awaitText("#elections", "was active");
-    assertThat(browser.texts("#summary").getFirst()).startsWith("At the last read");
+    assertThat(browser.texts("#summary").getFirst()).startsWith("A lease may have expired");
   }
 
   @ParameterizedTest

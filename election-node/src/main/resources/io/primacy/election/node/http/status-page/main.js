@@ -2,8 +2,10 @@
 'use strict';
 
 const REQUEST_LIMIT = 5 * SECOND;
-/** How often the banner is drawn. The sections cost more, so they wait for a change, or for a second to pass. */
+/** How often the banner is drawn. The sections cost more, so they wait for a change, or for at least a second. */
 const TICK = SECOND / 4;
+/** The sections rest this many times as long as they took to draw, so that a slow device stays responsive. */
+const REST_FACTOR = 5;
 
 const byId = id => document.getElementById(id);
 const instant = () => ({ monotonic: performance.now(), wall: Date.now() });
@@ -11,7 +13,7 @@ const instant = () => ({ monotonic: performance.now(), wall: Date.now() });
 let contact = NO_CONTACT;
 /** The snapshot of `contact.data`, and the part of it that passes the filter. */
 let snapshot = null, visible = null;
-/** When the sections were last drawn, and whether the data was current then. */
+/** When the sections were last drawn, how long they then rest, and whether the data was current then. */
 let drawn = null;
 /** What the operator has chosen. The `target` is the id that a link has led to. */
 const view = { filter: '', period: 0, expanded: new Set(), target: '', laneWidth: 600 };
@@ -46,7 +48,7 @@ function draw() {
   const freshness = freshnessOf(contact, now, TICK);
   drawBanner(freshness);
   if (!snapshot || document.hidden) return;
-  if (drawn && drawn.wasCurrent === freshness.isCurrent && elapsed(drawn.at, now) < SECOND) return;
+  if (drawn && drawn.wasCurrent === freshness.isCurrent && elapsed(drawn.at, now) < drawn.rest) return;
   drawSections(freshness);
   // The width of the timeline is known only once it is on the page.
   const laneWidth = byId('axis')?.clientWidth ?? view.laneWidth;
@@ -54,7 +56,8 @@ function draw() {
     view.laneWidth = laneWidth;
     drawSections(freshness);
   }
-  drawn = { at: now, wasCurrent: freshness.isCurrent };
+  const end = instant();
+  drawn = { at: end, rest: Math.max(SECOND, REST_FACTOR * elapsed(now, end)), wasCurrent: freshness.isCurrent };
 }
 
 function redraw() {

@@ -16,19 +16,21 @@ function problemCounts(problems, limit) {
 function bannerOf(snapshot, freshness) {
   const { doubt } = freshness;
   if (!snapshot) return { tone: doubt.tone, lines: h('p', {}, doubt.text) };
-  const verdict = verdictOf(snapshot, freshness);
-  const findings = [verdict.isPast && 'At the last read: ', verdict.text ?? problemCounts(snapshot.problems, doubt ? 1 : BANNER_PROBLEM_LIMIT)];
+  const { problems } = snapshot;
+  const counts = doubt ? ['The last read found ', problemCounts(problems, 1)] : problemCounts(problems, BANNER_PROBLEM_LIMIT);
+  const verdict = problems.length ? { tone: problems[0].tone, text: counts } : verdictWithoutProblems(snapshot, freshness);
   return {
     tone: doubt && verdict.tone !== 'bad' ? doubt.tone : verdict.tone,
     lines: [
       doubt && h('p', {}, doubt.text, ' The present leaders are unknown.'),
-      h('p', { key: 'findings', class: doubt ? 'past' : undefined }, findings)],
+      h('p', { key: 'findings', class: doubt ? 'past' : undefined }, verdict.text)],
   };
 }
 
 function ageText({ age, isLive }) {
   if (age === null) return 'No data yet';
-  return isLive ? `Live, data is ${secondsText(age)} old` : `Data is ${durationText(age)} old`;
+  if (isLive) return `Live, data is ${secondsText(age)} old`;
+  return `Data is ${durationText(Math.round(age / SECOND) * SECOND)} old`;
 }
 
 function findingItem({ name, place, detail }) {

@@ -165,14 +165,12 @@ function allIsWellText(elections) {
   return `All ${numberText(elections.length)} elections have a leader and a successor.`;
 }
 
-/**
- * What the banner says about a snapshot, as `{ tone, isPast, text }`. Without a text, it counts the problems.
- * All is well only while every leader's lease is known to run.
- */
-function verdictOf(snapshot, freshness) {
-  const isPast = !freshness.isCurrent;
-  if (snapshot.problems.length) return { tone: snapshot.problems[0].tone, isPast };
-  if (!snapshot.elections.length) return { tone: 'warn', isPast, text: 'This namespace has no elections. Check its name, or start a node.' };
-  const isKnown = !isPast && snapshot.elections.every(election => leaseOf(election, snapshot, freshness).state !== 'unknown');
-  return { tone: isKnown ? 'good' : 'unknown', isPast: !isKnown, text: allIsWellText(snapshot.elections) };
+/** What the banner says about a snapshot without problems. All is well only while every leader's lease is known to run. */
+function verdictWithoutProblems(snapshot, freshness) {
+  if (!snapshot.elections.length) return { tone: 'warn', text: 'This namespace has no elections. Check its name, or start a node.' };
+  if (!freshness.isCurrent) return { tone: 'unknown', text: 'The last read found no problem.' };
+  if (snapshot.elections.some(election => leaseOf(election, snapshot, freshness).state === 'unknown')) {
+    return { tone: 'unknown', text: 'A lease may have expired since the last read, which found no problem.' };
+  }
+  return { tone: 'good', text: allIsWellText(snapshot.elections) };
 }
