@@ -23,9 +23,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Chromium without a window, controlled with the WebDriver protocol. Needs chromedriver. */
 final class Browser implements AutoCloseable {
 
-  /** A resource lock for tests, because several browsers starve a small machine. */
-  static final String ONE_AT_A_TIME = "browser";
-
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final HttpClient client = HttpClient.newHttpClient();

@@ -22,12 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The status page of real nodes, in Chromium. Needs the commands chromium and chromedriver. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("soak")
-@ResourceLock(Browser.ONE_AT_A_TIME)
 class StatusPageBrowserTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(3));
