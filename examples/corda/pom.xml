@@ -15,9 +15,9 @@
           <stripVersion>true</stripVersion>
           <outputDirectory>target/jars</outputDirectory>
           <artifactItems>
-            <item><groupId>net.corda</groupId><artifactId>corda</artifactId><version>4.10</version></item>
-            <item><groupId>net.corda</groupId><artifactId>corda-finance-contracts</artifactId><version>4.10</version></item>
-            <item><groupId>net.corda</groupId><artifactId>corda-finance-workflows</artifactId><version>4.10</version></item>
+            <item><groupId>net.corda</groupId><artifactId>corda</artifactId><version>4.11.8</version></item>
+            <item><groupId>net.corda</groupId><artifactId>corda-finance-contracts</artifactId><version>4.11.8</version></item>
+            <item><groupId>net.corda</groupId><artifactId>corda-finance-workflows</artifactId><version>4.11.8</version></item>
           </artifactItems>
         </configuration>
       </plugin>

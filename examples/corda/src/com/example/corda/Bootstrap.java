@@ -17,7 +17,7 @@ import net.corda.nodeapi.internal.DevIdentityGenerator;
 import net.corda.nodeapi.internal.network.NetworkBootstrapper;
 import net.corda.nodeapi.internal.network.NetworkParametersCopier;
 
-/** Writes development keys and network parameters, using internals of Corda 4.10. */
+/** Writes development keys and network parameters, using internals of Corda 4.11. */
 final class Bootstrap {
   private static final int MAX_BYTES = 10 << 20;
 
