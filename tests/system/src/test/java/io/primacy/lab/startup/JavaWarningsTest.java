@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.node.Main;
 import io.primacy.election.tck.internal.wire.FreePorts;
+import io.primacy.kubernetes.KubernetesProcesses;
+import io.primacy.kubernetes.KubernetesServer;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.mysql.MysqlServer;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,6 +121,20 @@ class JavaWarningsTest {
         String url = "jdbc:mariadb://127.0.0.1:%d/app?sslMode=%s".formatted(server.port(), mode);
         assertQuiet(launcher(), "mysql", "url = \"%s\", user = primacy".formatted(url));
       }
+    }
+  }
+
+  @Test
+  @EnabledIf(
+      value = "io.primacy.kubernetes.KubernetesServer#isInstalled",
+      disabledReason = KubernetesServer.MISSING)
+  void onKubernetes() throws Exception {
+    try (KubernetesProcesses kubernetes = KubernetesProcesses.started(directory)) {
+      KubernetesServer server = kubernetes.server();
+      Path file =
+          Files.writeString(directory.resolve("pod.yaml"), server.kubeconfig(server.address()));
+
+      assertQuiet(launcher(), "kubernetes", "kubeconfig = \"%s\"".formatted(file));
     }
   }
 
