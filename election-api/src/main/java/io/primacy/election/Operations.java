@@ -76,9 +76,9 @@ public interface Operations {
       String election, String leader, boolean stays, Duration coolDown, Actor by);
 
   /**
-   * Lists the names of all elections in the namespace, in alphabetical order, at most 450. A new
-   * election is listed about a minute after its first candidacy. The shards of a group are not
-   * listed, only the election with the name of the group.
+   * Lists the names of all elections in the namespace, in alphabetical order. A new election is
+   * listed as soon as its first candidate has a session. The shards of a group are not listed, only
+   * the election with the name of the group.
    */
   CompletionStage<List<String>> elections();
 

@@ -1,129 +1,153 @@
 package io.primacy.election.core.election;
 
-import io.primacy.election.Names;
+import io.primacy.election.ElectionException;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.record.Line;
-import io.primacy.election.core.record.LineReader;
-import io.primacy.election.core.record.RecordFormat;
-import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
-import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.NavigableSet;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
- * Maintains the record that names all elections of the namespace, because not every store can list
- * its records. The record is only for display: no decision depends on it. Confined to the event
- * loop.
+ * Adds the elections in which this node is a candidate to the {@link ElectionNames}. Confined to
+ * the event loop.
  *
- * <p>Each node adds the elections in which it is a candidate, and repeats this every hour. An
- * operator can therefore delete the record to remove old names.
+ * <p>It does so as soon as the node has a session, so that the status page also shows the election
+ * of a node that dies right after its start. It repeats this every hour, so an operator can delete
+ * the records to remove old names.
  */
 public final class ElectionList {
 
-  public static final RecordKey KEY = new RecordKey(RecordKinds.LISTS, "elections");
-  public static final RecordFormat<Set<String>> FORMAT =
-      new RecordFormat<>(ElectionList::encode, ElectionList::decode, names -> false);
-
-  /** This many names fit into a record, even if all have the maximum length. */
-  public static final int MAX_NAMES = 450;
-
   private static final Logger LOG = System.getLogger(ElectionList.class.getName());
-  private static final Duration WRITE_DELAY = Duration.ofMinutes(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
   private static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
-  private static final String LINE_KEYWORD = "election";
-
-  private final CoreContext context;
-  private final Timer timer;
-  private final NavigableSet<String> localNames = new TreeSet<>();
-  private boolean problemLogged;
-
-  public ElectionList(CoreContext context) {
-    this.context = context;
-    this.timer = context.timer(this::update);
-  }
 
   /**
-   * Adds an election to the record after a minute, because a starting node has more urgent
-   * requests.
+   * The pause after an update, for each record that it has read. It limits the load from a node
+   * that joins thousands of elections one by one.
    */
+  private static final Duration PAUSE_PER_RECORD = Duration.ofMillis(100);
+
+  /** An update is pending from its first read until the end of the pause after it. */
+  private enum State {
+    IDLE,
+    PENDING,
+    FAILED,
+    CLOSED
+  }
+
+  private final CoreContext context;
+  private final BooleanSupplier hasSession;
+  private final Timer pauseTimer;
+  private final Timer hourlyTimer;
+  private final Set<String> localNames = new HashSet<>();
+  private Set<String> unlisted = new TreeSet<>(); // Without the names of a pending update.
+  private State state = State.IDLE;
+  private boolean problemLogged;
+
+  public ElectionList(CoreContext context, BooleanSupplier hasSession) {
+    this.context = context;
+    this.hasSession = hasSession;
+    this.pauseTimer = context.timer(this::endPause);
+    this.hourlyTimer = context.timer(this::listAllAgain);
+  }
+
   public void add(String election) {
     if (localNames.add(election)) {
-      timer.setNoLaterThan(context.now() + WRITE_DELAY.toNanos());
+      unlisted.add(election);
+      update();
     }
-    if (localNames.size()
-        > MAX_NAMES + 1) { // One extra name is enough to detect that the record is full.
-      localNames.pollLast();
+  }
+
+  /** A new session shows that the store works, so a failed update need not wait any longer. */
+  public void sessionOpened() {
+    if (state == State.FAILED) {
+      pauseTimer.set(Timer.NEVER);
+      state = State.IDLE;
     }
+    update();
   }
 
   public void close() {
-    timer.set(Timer.NEVER);
+    state = State.CLOSED;
+    pauseTimer.set(Timer.NEVER);
+    hourlyTimer.set(Timer.NEVER);
+  }
+
+  private void listAllAgain() {
+    unlisted.addAll(localNames);
+    update();
+  }
+
+  private void endPause() {
+    state = State.IDLE;
+    update();
   }
 
   private void update() {
-    timer.set(context.now() + UPDATE_INTERVAL.toNanos());
-    RecordUpdate.start(
-        KEY,
-        FORMAT,
-        context,
-        this::withLocalNames,
-        found -> {
-          if (!found.content().orElse(Set.of()).containsAll(localNames)) {
-            logOnce(KEY + " is full with " + MAX_NAMES + " names. Delete it to remove old ones.");
-          }
-        },
-        error -> {
-          logOnce(error.getMessage() + " Retrying every minute.");
-          timer.setNoLaterThan(context.now() + WRITE_DELAY.toNanos());
-        });
-  }
-
-  /** Returns the stored names plus as many local names as fit, or empty if none is added. */
-  private Optional<Set<String>> withLocalNames(Optional<Set<String>> stored) {
-    Set<String> before = stored.orElse(Set.of());
-    Set<String> names = new TreeSet<>(before);
-    localNames.stream()
-        .filter(name -> !before.contains(name))
-        .limit(Math.max(0, MAX_NAMES - before.size()))
-        .forEach(names::add);
-    return names.size() > before.size() ? Optional.of(names) : Optional.empty();
-  }
-
-  private void logOnce(String problem) {
-    if (!problemLogged) {
-      problemLogged = true;
-      LOG.log(Level.WARNING, "The status page may not show all elections: " + problem);
+    if (state == State.IDLE && !unlisted.isEmpty() && hasSession.getAsBoolean()) {
+      state = State.PENDING;
+      hourlyTimer.setNoLaterThan(context.now() + UPDATE_INTERVAL.toNanos());
+      Set<String> missing = unlisted;
+      unlisted = new TreeSet<>();
+      addTo(ElectionNames.FIRST, missing, PAUSE_PER_RECORD);
     }
   }
 
-  private static byte[] encode(Set<String> names) {
-    Line.Writer text = new Line.Writer();
-    names.forEach(name -> text.line(LINE_KEYWORD).put("name", name));
-    return text.toBytes();
+  /** Adds as many names as fit to one record, and continues with the next one. */
+  private void addTo(RecordKey key, Set<String> missing, Duration pause) {
+    RecordUpdate.start(
+        key,
+        ElectionNames.FORMAT,
+        context,
+        stored -> withNames(stored.orElse(Set.of()), missing),
+        found -> {
+          if (state == State.CLOSED) {
+            return;
+          }
+          Set<String> stored = found.content().orElse(Set.of());
+          stored.forEach(missing::remove);
+          ElectionNames.next(key, stored)
+              .filter(_ -> !missing.isEmpty())
+              .ifPresentOrElse(
+                  next -> addTo(next, missing, pause.plus(PAUSE_PER_RECORD)),
+                  () -> pauseTimer.set(context.now() + pause.toNanos()));
+        },
+        error -> onFailure(missing, error));
   }
 
-  /** Decodes the names. An unreadable record counts as empty, so that the next node replaces it. */
-  private static Set<String> decode(byte[] bytes) {
-    Set<String> names = new TreeSet<>();
-    try {
-      for (Line line : Line.decode(bytes)) {
-        String name = line.word().equals(LINE_KEYWORD) ? new LineReader(line).get("name") : "";
-        if (Names.isValid(name)) {
-          names.add(name);
-        }
-      }
-      return Collections.unmodifiableSet(names);
-    } catch (UnreadableRecordException _) {
-      return Set.of();
+  /** Returns the stored names plus as many others as fit, or empty if none is added. */
+  private static Optional<Set<String>> withNames(Set<String> stored, Set<String> wanted) {
+    Set<String> names = new TreeSet<>(stored);
+    for (Iterator<String> more = wanted.iterator();
+        more.hasNext() && names.size() < ElectionNames.PER_RECORD; ) {
+      names.add(more.next());
+    }
+    return names.size() > stored.size() ? Optional.of(names) : Optional.empty();
+  }
+
+  private void onFailure(Set<String> missing, ElectionException error) {
+    if (state == State.CLOSED) {
+      return;
+    }
+    state = State.FAILED;
+    unlisted.addAll(missing);
+    pauseTimer.set(context.now() + RETRY_INTERVAL.toNanos());
+    if (!problemLogged) {
+      problemLogged = true;
+      LOG.log(
+          Level.WARNING,
+          "The status page may not show all elections: "
+              + error.getMessage()
+              + " Retrying every minute.");
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.core.locks.LockRecord;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
@@ -17,10 +18,8 @@ import java.util.stream.Stream;
  */
 final class References {
 
-  static final RecordKey ELECTION_LIST = new RecordKey(RecordKinds.LISTS, "elections");
-
   /** The records whose keys are always the same. */
-  static final List<RecordKey> ROOTS = List.of(ELECTION_LIST, RecoveryRecord.KEY);
+  static final List<RecordKey> ROOTS = List.of(ElectionNames.FIRST, RecoveryRecord.KEY);
 
   private References() {}
 
@@ -28,8 +27,7 @@ final class References {
     String name = key.name();
     Stream<String> paths =
         switch (key.kind()) {
-          case RecordKinds.LISTS ->
-              values(content, "name").map(election -> RecordKinds.ELECTIONS + "/" + election);
+          case RecordKinds.LISTS -> listed(key, values(content, "name").toList());
           case RecordKinds.ELECTIONS ->
               Stream.concat(
                   Stream.of(RecordKinds.JOBS + "/" + name, RecordKinds.PLANS + "/" + name),
@@ -41,6 +39,12 @@ final class References {
           default -> Stream.empty();
         };
     return paths.flatMap(text -> RawStore.parseKey(text).stream()).toList();
+  }
+
+  private static Stream<String> listed(RecordKey list, List<String> elections) {
+    return Stream.concat(
+        elections.stream().map(election -> RecordKinds.ELECTIONS + "/" + election),
+        ElectionNames.next(list, elections).stream().map(RecordKey::toString));
   }
 
   private static Stream<String> lockBuckets(String bucketName) {

@@ -3,6 +3,7 @@ package io.primacy.election.core.move;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.primacy.election.core.move.MoveRules.Stage;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
@@ -118,13 +119,13 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
   }
 
   /*
-   * The list of elections is not written until a minute after the first start, so this also looks
+   * The list of elections can be missing, as in a namespace with only locks, so this also looks
    * for this node's session, and then for any record.
    */
   private CompletableFuture<Boolean> hasRecords(Call call, RawStore store) {
     RecordKey session = new RecordKey(RecordKinds.SESSIONS, context.backend().node());
     return store
-        .read(call, References.ELECTION_LIST)
+        .read(call, ElectionNames.FIRST)
         .thenCombine(
             store.read(call, session),
             (list, ownSession) -> list.isPresent() || ownSession.isPresent())

@@ -11,11 +11,13 @@ import io.primacy.election.node.console.CommandException;
 import io.primacy.election.service.internal.SnapshotReader;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>The file</em>, which is the command's configuration file, if it lists elections.
  *   <li>The <em>listing</em> of all records in the store. Not every store provides one, and a user
  *       may lack the permission to read it.
- *   <li>The elections that the nodes have <em>registered</em>. A new one can take a minute to
- *       appear.
+ *   <li>The elections that the nodes have <em>registered</em>.
  * </ul>
  *
  * <p>Suppose that the store contains the elections {@code ledger} and {@code reports}, and the
@@ -88,8 +89,7 @@ final class Catalog {
         .orElse(
             "No election is known in namespace '"
                 + namespace
-                + "'. Check its name. A new election"
-                + " can take a minute to appear; to use it earlier, list it in a configuration file.");
+                + "'. Check its name, or list the elections in a configuration file.");
   }
 
   /**
@@ -119,11 +119,12 @@ final class Catalog {
    */
   Map<String, ShardPlan> unlistedPlans() {
     Map<String, CompletionStage<ShardPlan>> requests = new LinkedHashMap<>();
+    Set<String> listed = new HashSet<>(commandConfig.elections());
     contents()
         .map(found -> found.shardGroups(namespace))
         .orElseGet(this::registeredElections)
         .stream()
-        .filter(name -> !commandConfig.elections().contains(name))
+        .filter(name -> !listed.contains(name))
         .forEach(name ->
             requests.put(
                 name, connection.withRetries(() -> connection.administration().plan(name))));
@@ -133,9 +134,7 @@ final class Catalog {
     return plans;
   }
 
-  /**
-   * Returns the elections that the nodes have registered. A new one can take a minute to appear.
-   */
+  /** Returns the elections that the nodes have registered. */
   private List<String> registeredElections() {
     return connection.await(
         "list the elections", connection.withRetries(connection.operations()::elections));

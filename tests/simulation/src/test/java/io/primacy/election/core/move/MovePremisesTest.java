@@ -1,11 +1,13 @@
 package io.primacy.election.core.move;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.primacy.election.Actor;
 import io.primacy.election.LastRecovery;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.RecoveryProgress;
@@ -271,9 +273,19 @@ class MovePremisesTest extends StoresFixture {
   // ---- The command
 
   @Test
+  void aFullListOfElectionsRefersToItsContinuation() {
+    String line = "election name=ledger\n";
+    byte[] full = ("primacy/1\n" + line.repeat(ElectionNames.PER_RECORD)).getBytes(UTF_8);
+    assertThat(References.keysReferencedBy(ElectionNames.FIRST, full))
+        .contains(key("lists/elections.2"));
+    assertThat(References.keysReferencedBy(key("lists/elections.2"), full))
+        .contains(key("lists/elections.3"));
+  }
+
+  @Test
   void everyRecordIsFoundAndArrivesUnchanged() {
     Map<RecordKey, String> records = new HashMap<>();
-    records.put(References.ELECTION_LIST, "primacy/1\nelection name=ledger\n");
+    records.put(ElectionNames.FIRST, "primacy/1\nelection name=ledger\n");
     records.put(LEDGER, "primacy/1\ncandidate node=n2\n");
     records.put(key("plans/ledger"), "primacy/1\nplan epoch=1\nowner n2 -=7\n");
     records.put(key("locks/coins.5"), "primacy/1\nclaim node=n3\n");

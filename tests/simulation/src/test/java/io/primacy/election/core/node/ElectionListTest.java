@@ -2,11 +2,11 @@ package io.primacy.election.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.core.election.ElectionList;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +20,8 @@ class ElectionListTest extends ManualNodeFixture {
 
   private List<String> listed() {
     var answer = node.operations().elections().toCompletableFuture();
-    pass(20);
-    return answer.join();
+    pass(100);
+    return answer.resultNow();
   }
 
   private void aMinute() {
@@ -30,21 +30,21 @@ class ElectionListTest extends ManualNodeFixture {
   }
 
   @Test
-  void theElectionsOfAllNodesAreListedWithoutDelayingTheFirstLeadership() {
+  void theElectionsOfAllNodesAreListedAtOnceWithOneWriteEach() {
     assertEquals(List.of(), listed());
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     node.election("audit").campaign(Candidacy.plain(), nobody);
     node.election("only-observed").observe(view -> {});
     pass(1_000);
     assertThat(node.election("ledger").leadership()).isPresent();
-    assertNull(store.writes.get(ElectionList.KEY));
+    assertEquals(List.of("audit", "ledger"), listed());
 
     Node other = open("n2");
     other.election("ledger").campaign(Candidacy.plain(), nobody);
     other.election("queue").campaign(Candidacy.plain(), nobody);
-    aMinute();
+    pass(100);
     assertEquals(List.of("audit", "ledger", "queue"), listed());
-    assertEquals(2, store.writes.get(ElectionList.KEY));
+    assertEquals(2, store.writes.get(ElectionNames.FIRST));
   }
 
   @Test
@@ -52,10 +52,10 @@ class ElectionListTest extends ManualNodeFixture {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     aMinute();
     assertEquals(List.of("ledger"), listed());
-    store.delete(ElectionList.KEY);
+    store.delete(ElectionNames.FIRST);
     loop.pass(Duration.ofHours(1));
     assertEquals(List.of("ledger"), listed());
-    store.put(ElectionList.KEY, "election");
+    store.put(ElectionNames.FIRST, "election");
     assertEquals(List.of(), listed());
     loop.pass(Duration.ofHours(1));
     assertEquals(List.of("ledger"), listed());
@@ -74,27 +74,55 @@ class ElectionListTest extends ManualNodeFixture {
   }
 
   @Test
-  void aNodeWithMoreElectionsThanFitListsTheFirstOnesAndSaysSo() {
-    List<String> names = IntStream.range(1_000, 1_500).mapToObj(i -> "e" + i).toList();
-    names.forEach(name -> node.election(name).campaign(Candidacy.plain(), nobody));
-
+  void aThousandElectionsAreAllListedWithoutAWarning() {
+    List<String> names = IntStream.range(1_000, 2_000).mapToObj(i -> "e" + i).toList();
     LogCapture lines = LogCapture.of(Level.ALL, ElectionList.class);
     try (lines) {
-      aMinute();
+      names.forEach(name -> node.election(name).campaign(Candidacy.plain(), nobody));
+      pass(1_000);
     }
-    assertEquals(names.subList(0, ElectionList.MAX_NAMES), listed());
-    assertThat(lines.messagesAllAt(Level.WARNING).get(0)).contains("is full with 450 names");
+    assertEquals(names, listed());
+    assertThat(lines.messages()).isEmpty();
+
+    open("n2").election(names.getLast()).campaign(Candidacy.plain(), nobody);
+    pass(1_000);
+    assertEquals(names, listed());
+    assertThat(store.writes.keySet().stream().filter(key -> key.kind().equals("lists")))
+        .map(key -> key.name())
+        .containsExactlyInAnyOrder("elections", "elections.2", "elections.3");
   }
 
   @Test
-  void aFullListKeepsItsNames() {
+  void aFailedUpdateIsLoggedAndRepeated() {
+    node.election("ledger").campaign(Candidacy.plain(), nobody);
+    pass(1_000);
+    store.ignoresWritesTo.add(ElectionNames.FIRST);
+    LogCapture lines = LogCapture.of(Level.ALL, ElectionList.class);
+    try (lines) {
+      node.election("audit").campaign(Candidacy.plain(), nobody);
+      pass(20_000);
+    }
+    assertThat(lines.messagesAllAt(Level.WARNING))
+        .singleElement()
+        .asString()
+        .contains("may not show all");
+    store.ignoresWritesTo.clear();
+    aMinute();
+    assertEquals(List.of("audit", "ledger"), listed());
+  }
+
+  @Test
+  void aFullRecordKeepsItsNamesAndIsContinued() {
     TreeSet<String> names = new TreeSet<>();
-    IntStream.range(0, ElectionList.MAX_NAMES).forEach(i -> names.add("x".repeat(117) + (100 + i)));
+    IntStream.range(0, ElectionNames.PER_RECORD)
+        .forEach(i -> names.add("x".repeat(117) + (100 + i)));
     StringBuilder text = new StringBuilder("primacy/1\n");
     names.forEach(name -> text.append("election name=").append(name).append('\n'));
-    store.put(ElectionList.KEY, text.toString());
+    store.put(ElectionNames.FIRST, text.toString());
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     aMinute();
+    assertEquals(text.toString(), text(ElectionNames.FIRST));
+    names.add("ledger");
     assertEquals(List.copyOf(names), listed());
     assertThat(node.election("ledger").leadership()).isPresent();
   }
