@@ -8,6 +8,7 @@ import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +28,8 @@ public final class ServeCommand implements Callable<Integer> {
   private static final int MAX_PORT = 65_535;
 
   /**
-   * How long a listing is reused. Listing a whole store is costly, and the result rarely changes.
+   * How long a successful listing is reused. Listing a whole store is costly, and the result rarely
+   * changes.
    */
   private static final Duration LIST_INTERVAL = Duration.ofSeconds(5);
 
@@ -55,7 +57,7 @@ public final class ServeCommand implements Callable<Integer> {
   private List<String> hostNames = List.of();
 
   // Both guarded by this.
-  private @Nullable CompletionStage<List<String>> cachedNames;
+  private @Nullable CompletableFuture<List<String>> cachedNames;
   private long listedAt;
 
   @Override
@@ -108,8 +110,10 @@ public final class ServeCommand implements Callable<Integer> {
   private synchronized CompletionStage<List<String>> cachedElectionNames(
       NamespaceConnection operator) {
     long now = System.nanoTime();
-    if (cachedNames == null || now - listedAt >= LIST_INTERVAL.toNanos()) {
-      cachedNames = operator.catalog().listAgain();
+    if (cachedNames == null
+        || cachedNames.isCompletedExceptionally()
+        || now - listedAt >= LIST_INTERVAL.toNanos()) {
+      cachedNames = operator.catalog().listAgain().toCompletableFuture();
       listedAt = now;
     }
     return cachedNames;

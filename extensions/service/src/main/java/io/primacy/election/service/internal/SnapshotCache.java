@@ -1,10 +1,15 @@
 package io.primacy.election.service.internal;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.primacy.election.Elections;
+import io.primacy.election.SessionView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.service.NodeStatus;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,32 +25,56 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All requests share it, and trigger a refresh if it is stale. So the number of requests does
  * not change the load on the store, and a node that nobody looks at reads nothing. While the store
- * does not answer, the last snapshot stays.
+ * does not answer, the last snapshot stays, and the document names the problem.
  */
 public final class SnapshotCache {
 
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
-  /** The pause between reads, as a multiple of their duration. */
-  private static final int PAUSE_FACTOR = 3;
+  /**
+   * Enough to read a thousand elections well within a lease, and few enough that this node's
+   * renewals never queue behind many reads.
+   */
+  private static final int READS_AT_ONCE = 16;
 
-  /** Records are read one at a time, so that this node's renewals never queue behind many reads. */
-  private static final int READS_AT_ONCE = 1;
+  /**
+   * The silence that shows an outage if this node cannot renew its session either. It is less than
+   * the actuator waits, so that even its first response after an idle period names the store.
+   */
+  private static final Duration SILENCE_WITHOUT_RENEWALS = Duration.ofMillis(500);
 
   private final Elections elections;
   private final List<String> configuredElections;
   private final Supplier<CompletionStage<List<String>>> discover;
-  private final SnapshotReader reader;
+  private final RenewalTimes renewals = new RenewalTimes();
   private final Clock clock;
   private final LongSupplier nanoClock;
 
   // All guarded by this.
-  private Optional<Map<String, Object>> status = Optional.empty();
-  private Optional<String> problem = Optional.empty();
-  private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
-  private long readAtNanos;
-  private long readDurationNanos;
+  private Optional<Latest> latest = Optional.empty();
+  private boolean isStoreDown;
+  private CompletableFuture<Void> reading = completedFuture(null);
+  private ReadProgress progress;
   private long nextReadNanos;
+
+  /**
+   * The last complete read.
+   *
+   * @param lease the shortest lease of a leader: data of that age no longer shows who leads
+   * @param checking whether it takes another read to know which nodes are alive
+   */
+  private record Latest(
+      Map<String, Object> status,
+      long startNanos,
+      Duration readingTime,
+      Duration lease,
+      boolean checking) {
+
+    Duration interval() {
+      return Collections.max(
+          List.of(MIN_INTERVAL, readingTime.plus(pauseAfter(readingTime, lease))));
+    }
+  }
 
   public SnapshotCache(NodeStatus node, Clock clock, LongSupplier nanoClock) {
     this(
@@ -67,11 +96,20 @@ public final class SnapshotCache {
     this.elections = elections;
     this.configuredElections = configuredElections;
     this.discover = discover;
-    this.reader =
-        new SnapshotReader(elections, SnapshotReader.Calls.PLAIN, READS_AT_ONCE, clock, nanoClock);
     this.clock = clock;
     this.nanoClock = nanoClock;
+    this.progress = new ReadProgress(nanoClock);
     this.nextReadNanos = nanoClock.getAsLong();
+  }
+
+  /**
+   * Returns the pause between two reads. It is three times as long as a read, to spare the store.
+   * But if the data would then get about as old as a lease, the pause shrinks, down to the length
+   * of a read.
+   */
+  static Duration pauseAfter(Duration readingTime, Duration lease) {
+    long reading = readingTime.toNanos();
+    return Duration.ofNanos(Math.clamp(lease.toNanos() / 3, reading, 3 * reading));
   }
 
   /**
@@ -79,16 +117,17 @@ public final class SnapshotCache {
    */
   public CompletionStage<Void> refresh() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    long startNanos = nanoClock.getAsLong();
     synchronized (this) {
-      if (!reading.isDone() || startNanos - nextReadNanos < 0) {
+      if (!reading.isDone() || nanoClock.getAsLong() - nextReadNanos < 0) {
         return reading.minimalCompletionStage();
       }
       reading = done;
+      progress = new ReadProgress(nanoClock);
     }
     read()
-        .whenComplete((fields, _) -> {
-          onReadFinished(startNanos, fields);
+        .thenCompose(result -> restartIfInterrupted() ? read() : completedFuture(result))
+        .whenComplete((result, _) -> {
+          onReadFinished(result);
           done.complete(null);
         });
     return done.minimalCompletionStage();
@@ -97,21 +136,66 @@ public final class SnapshotCache {
   /** Returns the cached response for {@code /cluster}, and begins a refresh if one is due. */
   public Map<String, Object> document() {
     refresh();
+    boolean cannotRenew = cannotRenew(elections.session());
     synchronized (this) {
-      Fields document = new Fields().put("node", elections.node()).put("problem", problem);
-      status.ifPresent(fields ->
+      // A call fails only after two leases of retries, which is too late to tell the operator.
+      isStoreDown |=
+          !reading.isDone()
+              && (isOutage(progress.silence())
+                  || (cannotRenew && progress.silence().compareTo(SILENCE_WITHOUT_RENEWALS) >= 0));
+      Fields document =
+          new Fields().put("node", elections.node()).put("problem", isStoreDown ? problem() : null);
+      latest.ifPresent(read ->
           document
-              .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAtNanos).toMillis())
-              .put("refresh_ms", Duration.ofNanos(intervalNanos()).toMillis())
-              .put("checking", !reader.renewals(RenewalTimes::isLivenessKnown))
-              .put("status", fields));
+              .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - read.startNanos()).toMillis())
+              .put("refresh_ms", read.interval().toMillis())
+              .put("checking", read.checking())
+              .put("status", read.status()));
       return document.toMap();
     }
   }
 
-  private CompletionStage<Map<String, Object>> read() {
-    return CompletableFuture.completedFuture(discover)
-        .thenCompose(Supplier::get)
+  private String problem() {
+    return "the store (%s) does not answer %s"
+        .formatted(elections.config().provider().name(), elections.node());
+  }
+
+  /* By default, a node renews its session after a quarter of the lease. */
+  private static boolean cannotRenew(SessionView session) {
+    return switch (session.state()) {
+      case OPENING -> true;
+      case OPEN -> session.remaining().compareTo(session.lease().dividedBy(2)) < 0;
+      case NONE, REFUSED, CLOSED -> false;
+    };
+  }
+
+  private synchronized boolean isOutage(Duration silence) {
+    Duration lease = latest.map(Latest::lease).orElse(elections.config().timing().lease());
+    return silence.compareTo(lease.dividedBy(4)) >= 0;
+  }
+
+  /*
+   * A read that spans an outage is old when it ends, and mixes records from before and after. So it
+   * is repeated, but only once, or a store that is always this slow would never be shown.
+   */
+  private synchronized boolean restartIfInterrupted() {
+    boolean wasInterrupted = isOutage(progress.longestSilence());
+    if (wasInterrupted) {
+      progress = new ReadProgress(nanoClock);
+    }
+    return wasInterrupted;
+  }
+
+  private synchronized ReadProgress progress() {
+    return progress;
+  }
+
+  private CompletionStage<Latest> read() {
+    ReadProgress calls = progress();
+    SnapshotReader reader =
+        new SnapshotReader(elections, calls, READS_AT_ONCE, clock, nanoClock, renewals);
+    return completedFuture(discover)
+        .thenCompose(list -> calls.call("list the elections", list))
         .thenApply(found ->
             Stream.concat(configuredElections.stream(), found.stream()).distinct().toList())
         .thenCompose(reader::readAll)
@@ -121,12 +205,26 @@ public final class SnapshotCache {
                 .thenApply(
                     sessions -> records.toSnapshot(configuredElections, sessions, clock.instant())))
         .thenCompose(snapshot -> voters().thenApply(snapshot::withVoters))
-        .thenApply(snapshot -> StatusFields.of(elections.config(), snapshot));
+        .thenApply(snapshot ->
+            new Latest(
+                StatusFields.of(elections.config(), snapshot),
+                calls.startNanos(),
+                calls.readingTime(),
+                shortestLease(snapshot),
+                !reader.renewals(RenewalTimes::isLivenessKnown)));
+  }
+
+  private Duration shortestLease(ClusterSnapshot snapshot) {
+    return snapshot.leases().values().stream()
+        .filter(Duration::isPositive)
+        .min(Comparator.naturalOrder())
+        .orElse(elections.config().timing().lease());
   }
 
   /*
    * Reuses the results of this node's monitoring of the voters, and queries them only if it has
-   * none.
+   * none. The query is not part of the progress, because a dead voter delays it while the store
+   * works.
    */
   private CompletionStage<List<VoterGroup>> voters() {
     List<VoterGroup> monitored = elections.voters();
@@ -137,27 +235,15 @@ public final class SnapshotCache {
         : CompletableFuture.completedStage(monitored);
   }
 
-  /* The fields are null if the read has failed. */
-  private synchronized void onReadFinished(long startNanos, @Nullable Map<String, Object> fields) {
+  /* The result is null if the read has failed. */
+  private synchronized void onReadFinished(@Nullable Latest result) {
     long now = nanoClock.getAsLong();
-    if (fields == null) {
+    isStoreDown = result == null;
+    if (result == null) {
       nextReadNanos = now + MIN_INTERVAL.toNanos();
-      problem =
-          Optional.of(
-              "the store ("
-                  + elections.config().provider().name()
-                  + ") does not answer "
-                  + elections.node());
       return;
     }
-    status = Optional.of(fields);
-    problem = Optional.empty();
-    readAtNanos = startNanos;
-    readDurationNanos = now - startNanos;
-    nextReadNanos = startNanos + intervalNanos();
-  }
-
-  private long intervalNanos() {
-    return Math.max(MIN_INTERVAL.toNanos(), readDurationNanos * (1 + PAUSE_FACTOR));
+    latest = Optional.of(result);
+    nextReadNanos = now + result.interval().minus(result.readingTime()).toNanos();
   }
 }

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +111,7 @@ public final class SnapshotReader {
     public ClusterSnapshot toSnapshot(
         Collection<String> named, Map<String, NodeView> read, Instant readAt) {
       Map<String, NodeView> sessions = Map.copyOf(read);
+      Set<String> namedOnes = new HashSet<>(named);
       List<ElectionSnapshot> electionSnapshots = new ArrayList<>();
       List<ShardGroupView> groups = new ArrayList<>();
       List<ElectionSnapshot> troubled = new ArrayList<>();
@@ -120,7 +122,7 @@ public final class SnapshotReader {
                 .map(details ->
                     new ElectionSnapshot(
                         details,
-                        named.contains(name),
+                        namedOnes.contains(name),
                         jobs.getOrDefault(name, Map.of()),
                         sessions,
                         readAt));
@@ -164,10 +166,22 @@ public final class SnapshotReader {
   private final int readsAtOnce;
   private final Clock clock;
   private final LongSupplier nanoClock;
-  private final RenewalTimes renewals = new RenewalTimes(); // Guarded by this.
+  private final RenewalTimes renewals; // Guarded by this.
 
   public SnapshotReader(
       Elections elections, Calls calls, int readsAtOnce, Clock clock, LongSupplier nanoClock) {
+    this(elections, calls, readsAtOnce, clock, nanoClock, new RenewalTimes());
+  }
+
+  /** Creates a reader that continues the observations of an earlier one, which must be done. */
+  SnapshotReader(
+      Elections elections,
+      Calls calls,
+      int readsAtOnce,
+      Clock clock,
+      LongSupplier nanoClock,
+      RenewalTimes renewals) {
+    this.renewals = renewals;
     this.store = Internals.administration(elections);
     this.calls = calls;
     this.readsAtOnce = readsAtOnce;
