@@ -1,6 +1,9 @@
 package io.primacy.election.node.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.primacy.election.node.console.Json;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,9 +28,10 @@ interface Endpoint {
   /**
    * A status and a body. HEAD and OPTIONS return no body.
    *
+   * @param bytes the body, which all connections that get this response share
    * @param headers headers in addition to those that the server always sets
    */
-  record Response(int status, String contentType, String body, Map<String, String> headers) {
+  record Response(int status, String contentType, ByteBuffer bytes, Map<String, String> headers) {
 
     static final int OK = 200;
     static final int BAD_REQUEST = 400;
@@ -36,8 +40,22 @@ interface Endpoint {
     static final int MISDIRECTED = 421;
     static final int UNAVAILABLE = 503;
 
+    Response(int status, String contentType, String body, Map<String, String> headers) {
+      this(status, contentType, ByteBuffer.wrap(body.getBytes(UTF_8)), headers);
+    }
+
     Response(int status, String contentType, String body) {
       this(status, contentType, body, Map.of());
+    }
+
+    /** Returns a view of the body with a position of its own. */
+    @Override
+    public ByteBuffer bytes() {
+      return bytes.duplicate();
+    }
+
+    String body() {
+      return UTF_8.decode(bytes()).toString();
     }
 
     static Response json(int status, ObjectNode object) {

@@ -1,5 +1,7 @@
 package io.primacy.election.node.http;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.node.config.HttpConfig;
@@ -13,13 +15,15 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.UnresolvedAddressException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
@@ -40,7 +44,9 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  */
 final class EndpointServer implements AutoCloseable {
 
-  private static final int MAX_THREADS = 8;
+  /** One accepts, one selects, and each report takes at most one. The rest is for the probes. */
+  private static final int MAX_THREADS = 10;
+
   private static final int THREAD_IDLE_MILLIS = 10_000;
   private static final int MAX_TASKS = 1024; // More than the connections that the limits allow.
   private static final int ACCEPT_BACKLOG = 1024;
@@ -66,7 +72,7 @@ final class EndpointServer implements AutoCloseable {
     threads.setDaemon(true);
     Server server = new Server(threads);
     server.addConnector(connector(server, config));
-    server.setHandler(new EndpointHandler(endpoints, new HostNames(config.names())));
+    server.setHandler(new EndpointHandler(endpoints, new HostNames(config.names()), threads));
     server.setErrorHandler((request, response, callback) -> {
       String problem = "Not understood: HTTP status " + response.getStatus() + ".";
       Endpoint.Response result = Endpoint.Response.problem(response.getStatus(), problem);
@@ -167,12 +173,21 @@ final class EndpointServer implements AutoCloseable {
      */
     private static final Set<String> BROWSER_PATHS = Set.of("", "cluster", "status");
 
+    /** The paths whose responses describe all elections, and so can take long. */
+    private static final Set<String> REPORT_PATHS = Set.of("metrics", "status", "cluster");
+
     private final Map<String, Endpoint> endpoints;
+    private final Map<String, ReportQueue> reports = new HashMap<>();
     private final HostNames names;
 
-    EndpointHandler(Map<String, Endpoint> endpoints, HostNames names) {
+    EndpointHandler(Map<String, Endpoint> endpoints, HostNames names, Executor threads) {
       this.endpoints = Map.copyOf(endpoints);
       this.names = names;
+      endpoints.forEach((path, endpoint) -> {
+        if (REPORT_PATHS.contains(path)) {
+          reports.put(path, new ReportQueue(endpoint, threads));
+        }
+      });
     }
 
     @Override
@@ -180,14 +195,16 @@ final class EndpointServer implements AutoCloseable {
       String method = request.getMethod();
       boolean withoutBody = WITHOUT_BODY.contains(method);
       boolean allowed = withoutBody || WITH_BODY.contains(method);
-      write(
+      CompletionStage<Endpoint.Response> result =
           allowed
               ? route(request)
-              : Endpoint.Response.problem(
-                  Endpoint.Response.METHOD_NOT_ALLOWED, "Use one of " + ALLOWED + "."),
-          method,
-          response,
-          callback);
+              : problem(Endpoint.Response.METHOD_NOT_ALLOWED, "Use one of " + ALLOWED + ".");
+      result
+          .thenAccept(found -> write(found, method, response, callback))
+          .exceptionally(failure -> {
+            callback.failed(failure);
+            return null;
+          });
       return true;
     }
 
@@ -202,28 +219,27 @@ final class EndpointServer implements AutoCloseable {
       if (result.status() == Endpoint.Response.METHOD_NOT_ALLOWED || method.equals("OPTIONS")) {
         headers.put(HttpHeader.ALLOW, ALLOWED);
       }
-      byte[] body = result.body().getBytes(StandardCharsets.UTF_8);
+      ByteBuffer body = result.bytes();
       if (!method.equals("OPTIONS")) {
         headers.put(HttpHeader.CONTENT_TYPE, result.contentType());
-        headers.put(HttpHeader.CONTENT_LENGTH, body.length);
+        headers.put(HttpHeader.CONTENT_LENGTH, body.remaining());
       }
       boolean empty = WITHOUT_BODY.contains(method);
-      response.write(
-          /* last= */ true, empty ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(body), callback);
+      response.write(/* last= */ true, empty ? BufferUtil.EMPTY_BUFFER : body, callback);
     }
 
-    private Endpoint.Response route(Request request) {
+    private CompletionStage<Endpoint.Response> route(Request request) {
       // "/leader/ledger" splits into "", the endpoint and the optional election.
       List<String> path = Arrays.asList(Request.getPathInContext(request).split("/", -1));
       Endpoint endpoint = path.size() < 2 ? null : endpoints.get(path.get(1));
       if (endpoint == null || path.size() > 3) {
-        return Endpoint.Response.problem(
+        return problem(
             Endpoint.Response.NOT_FOUND,
             "There are: /" + String.join(", /", new TreeSet<>(endpoints.keySet())) + ".");
       }
       String host = String.valueOf(Request.getServerName(request));
       if (BROWSER_PATHS.contains(path.get(1)) && !names.contains(host)) {
-        return Endpoint.Response.problem(
+        return problem(
             Endpoint.Response.MISDIRECTED,
             "'"
                 + Excerpt.of(host)
@@ -232,18 +248,24 @@ final class EndpointServer implements AutoCloseable {
       }
       Fields query = Request.extractQueryParameters(request);
       if (!Set.of(ELECTION).containsAll(query.getNames())) {
-        return Endpoint.Response.problem(
+        return problem(
             Endpoint.Response.BAD_REQUEST, "The only parameter is ?" + ELECTION + "=NAME.");
       }
       List<String> queryElections = query.getValuesOrEmpty(ELECTION);
       // The path and the query together may specify at most one election.
       if (queryElections.size() + path.size() > 3) {
-        return Endpoint.Response.problem(Endpoint.Response.BAD_REQUEST, "Specify one election.");
+        return problem(Endpoint.Response.BAD_REQUEST, "Specify one election.");
       }
       Optional<String> election =
           path.size() == 3 ? Optional.of(path.get(2)) : queryElections.stream().findFirst();
       String accept = request.getHeaders().get(HttpHeader.ACCEPT);
-      return endpoint.respond(new Endpoint.Request(election, accept == null ? "" : accept));
+      Endpoint.Request asked = new Endpoint.Request(election, accept == null ? "" : accept);
+      ReportQueue report = reports.get(path.get(1));
+      return report == null ? completedStage(endpoint.respond(asked)) : report.submit(asked);
+    }
+
+    private static CompletionStage<Endpoint.Response> problem(int status, String message) {
+      return completedStage(Endpoint.Response.problem(status, message));
     }
   }
 }

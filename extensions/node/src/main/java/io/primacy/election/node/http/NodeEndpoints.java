@@ -11,9 +11,11 @@ import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.service.internal.SnapshotCache;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,12 +50,14 @@ public final class NodeEndpoints implements NodeExtension {
   static final class Endpoints {
 
     private final NodeStatus node;
+    private final Set<String> electionNames;
     private final NodeMetrics metrics;
     private final LoopMonitor loopMonitor;
     private final SnapshotCache snapshot;
 
     Endpoints(NodeStatus node, NodeMetrics metrics) {
       this.node = node;
+      this.electionNames = new HashSet<>(node.names());
       this.metrics = metrics;
       this.loopMonitor =
           new LoopMonitor(System::nanoTime, node.elections().config().timing().lease());
@@ -184,7 +188,7 @@ public final class NodeEndpoints implements NodeExtension {
       if (requested.isEmpty()) {
         return responder.apply(node.all());
       }
-      if (!node.names().contains(requested.get())) {
+      if (!electionNames.contains(requested.get())) {
         String hint =
             Nearest.to(requested.get(), node.names())
                 .map(name -> " Closest: " + name + ".")
