@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The planned assignment of a group's shards to nodes.
@@ -36,6 +38,17 @@ public record ShardPlan(String group, Map<String, String> owners, Set<String> no
   /** Returns whether an election's name has the form GROUP.SHARD, so that it may be a shard. */
   public static boolean isNamedLikeShard(String election, String group) {
     return election.startsWith(group + ".");
+  }
+
+  /**
+   * Returns the groups of which an election {@linkplain #isNamedLikeShard may be a shard}: {@code
+   * a} and {@code a.b} for {@code a.b.c}. Looking these up is faster than asking each of many
+   * groups.
+   */
+  public static Stream<String> possibleGroups(String election) {
+    return IntStream.range(0, election.length())
+        .filter(index -> election.charAt(index) == '.')
+        .mapToObj(dot -> election.substring(0, dot));
   }
 
   /** Returns whether an election is one of the planned shards. */

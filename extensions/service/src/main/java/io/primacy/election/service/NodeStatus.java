@@ -16,10 +16,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ public final class NodeStatus {
 
   private final Elections elections;
   private final List<String> names;
+  private final Set<String> nameSet; // Every gauge of every election looks up its name.
   private final Function<String, LifecycleState> lifecycles;
   private final Supplier<List<HealthCheck.Status>> checks;
   private final CompletableFuture<ElectionException> failed;
@@ -50,6 +53,7 @@ public final class NodeStatus {
       Supplier<List<HealthCheck.Status>> checks) {
     this.elections = elections;
     this.names = List.copyOf(names);
+    this.nameSet = new HashSet<>(names);
     this.lifecycles = lifecycles;
     this.checks = checks;
     this.failed = elections.failed().toCompletableFuture();
@@ -170,7 +174,7 @@ public final class NodeStatus {
    * @throws IllegalArgumentException if it is not one of {@link #names}
    */
   public ElectionStatus election(String name) {
-    if (!names.contains(name)) {
+    if (!nameSet.contains(name)) {
       throw new IllegalArgumentException("This node is not a candidate in '" + name + "'.");
     }
     LeaderElection election = elections.election(name);

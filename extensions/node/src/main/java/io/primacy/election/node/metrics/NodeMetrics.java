@@ -1,10 +1,12 @@
 package io.primacy.election.node.metrics;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.primacy.election.Contender;
@@ -25,7 +27,8 @@ public final class NodeMetrics implements NodeExtension {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final ElectionMetrics electionMetrics = new ElectionMetrics(registry);
+  private final MeterRegistry electionMeters = new SimpleMeterRegistry();
+  private final ElectionMetrics electionMetrics = new ElectionMetrics(electionMeters);
   private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
   /** All metrics as text. */
@@ -47,6 +50,7 @@ public final class NodeMetrics implements NodeExtension {
     var config = node.elections().config();
     registry.config().commonTags("namespace", config.namespace(), "node", config.node());
     electionMetrics.open(node);
+    registry.getPrometheusRegistry().register(new MeterCollector(electionMeters));
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
@@ -68,6 +72,7 @@ public final class NodeMetrics implements NodeExtension {
   public void close() {
     electionMetrics.close();
     gcMetrics.close();
+    electionMeters.close();
     registry.close();
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An election is a shard if {@linkplain ShardPlan#isShard its group's plan contains it}. A shard
  * that was removed from its group leaves a record too, which must not be reported as an election
  * without a leader. So an election that is only named like a shard counts if a node has registered
- * it, or still takes part in it. The registration alone is not enough: it takes a minute.
+ * it, or still takes part in it. The registration alone is not enough: an operator can delete it.
  */
 record ShardFilter(Administration store, SnapshotReader.Calls calls) {
 
@@ -37,16 +38,22 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
           List<String> unplanned =
               all.stream()
                   .filter(name -> !obvious.contains(name))
-                  .filter(name -> plans.values().stream().noneMatch(plan -> plan.contains(name)))
+                  .filter(name -> !isPlanned(name, plans))
                   .toList();
-          List<String> damaged =
-              groups.stream().filter(group -> !plans.containsKey(group)).toList();
+          Set<String> damaged = new HashSet<>(groups);
+          damaged.removeAll(plans.keySet());
           return ordinaryAmong(unplanned, damaged);
         })
         .thenApply(ordinary ->
             all.stream()
                 .filter(name -> obvious.contains(name) || ordinary.contains(name))
                 .toList());
+  }
+
+  private static boolean isPlanned(String election, Map<String, ShardPlan> plans) {
+    return ShardPlan.possibleGroups(election)
+        .flatMap(group -> Stream.ofNullable(plans.get(group)))
+        .anyMatch(plan -> plan.contains(election));
   }
 
   /**
@@ -56,22 +63,22 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
    *     the registration tells an ordinary election from them
    */
   private CompletionStage<Set<String>> ordinaryAmong(
-      List<String> unplanned, List<String> damagedGroups) {
+      List<String> unplanned, Set<String> damagedGroups) {
     if (unplanned.isEmpty()) {
       return CompletableFuture.completedFuture(Set.of());
     }
     List<String> decidable =
         unplanned.stream()
-            .filter(name ->
-                damagedGroups.stream().noneMatch(group -> ShardPlan.isNamedLikeShard(name, group)))
+            .filter(name -> ShardPlan.possibleGroups(name).noneMatch(damagedGroups::contains))
             .toList();
     return calls
         .call("list the elections", store::elections)
         .thenCombine(
             inUse(decidable),
             (registered, used) -> {
-              Set<String> ordinary = new HashSet<>(unplanned);
-              ordinary.removeIf(name -> !registered.contains(name) && !used.contains(name));
+              Set<String> ordinary = new HashSet<>(registered);
+              ordinary.addAll(used);
+              ordinary.retainAll(new HashSet<>(unplanned));
               return ordinary;
             });
   }

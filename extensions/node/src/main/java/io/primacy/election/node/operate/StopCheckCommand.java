@@ -4,6 +4,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.CommandException;
@@ -16,8 +17,10 @@ import io.primacy.election.service.internal.SnapshotReader;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,7 +97,7 @@ public final class StopCheckCommand implements Callable<Integer> {
   }
 
   private static List<StopVerdict> checkElections(NamespaceConnection operator, String name) {
-    List<String> listed = operator.catalog().electionNames();
+    Set<String> listed = new LinkedHashSet<>(operator.catalog().electionNames());
     // Read all stored elections, because stopping the node also affects those that the
     // configuration file omits or misspells.
     ClusterSnapshot snapshot =
@@ -177,13 +180,15 @@ public final class StopCheckCommand implements Callable<Integer> {
    * services do not.
    */
   private static boolean affectsVerdict(
-      RecordKey damaged, List<String> listed, List<ElectionView> views, ClusterSnapshot snapshot) {
+      RecordKey damaged, Set<String> listed, List<ElectionView> views, ClusterSnapshot snapshot) {
     return switch (damaged.kind()) {
       case RecordKinds.SESSIONS -> SnapshotReader.nodesOf(views).contains(damaged.name());
       case RecordKinds.JOBS -> false;
       default ->
           listed.contains(damaged.name())
-              || listed.stream().anyMatch(group -> snapshot.isShardOf(group, damaged.name()));
+              || ShardPlan.possibleGroups(damaged.name())
+                  .filter(listed::contains)
+                  .anyMatch(group -> snapshot.isShardOf(group, damaged.name()));
     };
   }
 

@@ -61,8 +61,7 @@ final class StoreContents {
     Set<String> groups = names(namespace, RecordKinds.PLANS);
     return names(namespace, RecordKinds.ELECTIONS).stream()
         .filter(name ->
-            groups.contains(name)
-                || groups.stream().noneMatch(group -> ShardPlan.isNamedLikeShard(name, group)))
+            groups.contains(name) || ShardPlan.possibleGroups(name).noneMatch(groups::contains))
         .toList();
   }
 

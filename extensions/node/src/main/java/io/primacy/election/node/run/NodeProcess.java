@@ -121,16 +121,19 @@ public final class NodeProcess {
   /** Returns a builder with all the parts of a running node. */
   static ElectionService.Builder serviceBuilder(
       NodeConfig config, Elections elections, EventSink events) {
-    NodeMetrics metrics = new NodeMetrics();
     events.setNodeName(elections::node);
     ElectionService.Builder node = ElectionService.builder(elections);
     config.candidacies().forEach(each -> node.candidate(each.election(), each.candidacy()));
     node.lifecycle(config.lifecycle());
     config.checks().forEach(check -> node.healthCheck(check.open()));
     config.database().ifPresent(node::database);
-    node.extension(metrics);
     node.extension(new ManagedBeans());
-    config.http().ifPresent(http -> node.extension(new NodeEndpoints(http, metrics, events)));
+    config
+        .http()
+        .ifPresent(http -> {
+          NodeMetrics metrics = new NodeMetrics(); // Without a port, nobody could read them.
+          node.extension(metrics).extension(new NodeEndpoints(http, metrics, events));
+        });
     config.statistics().ifPresent(file -> node.extension(new LeaseStatistics(file)));
     node.extension(new EventReporter(elections, events));
     return node;

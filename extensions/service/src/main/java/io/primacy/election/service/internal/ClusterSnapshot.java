@@ -10,11 +10,15 @@ import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -67,18 +71,31 @@ public record ClusterSnapshot(
 
   /** Returns each shard group with its members and its troubled and paused shards. */
   public List<ShardGroupSnapshot> shardGroups() {
+    Map<String, ElectionSnapshot> byName = new HashMap<>();
+    elections.forEach(each -> byName.putIfAbsent(each.name(), each));
+    Map<String, List<ElectionSnapshot>> troubled = byGroup(troubledShards);
+    Map<String, List<ElectionSnapshot>> paused = byGroup(pausedShards);
     return groups.stream()
         .map(group ->
             new ShardGroupSnapshot(
                 group,
-                elections.stream().filter(each -> each.name().equals(group.group())).findFirst(),
-                shardsOf(group, troubledShards),
-                shardsOf(group, pausedShards)))
+                Optional.ofNullable(byName.get(group.group())),
+                troubled.getOrDefault(group.group(), List.of()),
+                paused.getOrDefault(group.group(), List.of())))
         .toList();
   }
 
-  private List<ElectionSnapshot> shardsOf(ShardGroupView group, List<ElectionSnapshot> shards) {
-    return shards.stream().filter(shard -> isShardOf(group.group(), shard.name())).toList();
+  private Map<String, List<ElectionSnapshot>> byGroup(List<ElectionSnapshot> shards) {
+    Map<String, ShardPlan> planOf = new HashMap<>();
+    plans.forEach(plan -> planOf.put(plan.group(), plan));
+    Map<String, List<ElectionSnapshot>> found = new HashMap<>();
+    for (ElectionSnapshot shard : shards) {
+      ShardPlan.possibleGroups(shard.name())
+          .flatMap(group -> Stream.ofNullable(planOf.get(group)))
+          .filter(plan -> plan.contains(shard.name()))
+          .forEach(plan -> found.computeIfAbsent(plan.group(), _ -> new ArrayList<>()).add(shard));
+    }
+    return found;
   }
 
   /** Returns whether the plan of a group contains an election as a shard. */
@@ -91,9 +108,10 @@ public record ClusterSnapshot(
    * because its leader only assigns shards.
    */
   public long workingElections() {
+    Set<String> groupNames = groups.stream().map(ShardGroupView::group).collect(Collectors.toSet());
     return elections.stream()
         .filter(each -> each.work().equals(Optional.of(WorkState.ACTIVE)))
-        .filter(each -> groups.stream().noneMatch(group -> group.group().equals(each.name())))
+        .filter(each -> !groupNames.contains(each.name()))
         .count();
   }
 

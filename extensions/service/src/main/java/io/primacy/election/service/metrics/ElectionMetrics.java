@@ -1,11 +1,14 @@
 package io.primacy.election.service.metrics;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
@@ -31,13 +34,19 @@ import io.primacy.election.service.internal.MeterRegistration;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +68,22 @@ public final class ElectionMetrics implements NodeExtension {
           "primacy.locks.",
           "primacy.handovers.");
 
+  // All elections share these labels, because each has a meter for every value.
+  private static final Map<LifecycleState.Phase, Tag> STATE_LABELS =
+      Stream.of(LifecycleState.Phase.values())
+          .collect(toUnmodifiableMap(phase -> phase, phase -> Tag.of("state", phase.word())));
+  private static final Map<EndReason, Tag> REASON_LABELS =
+      Stream.of(EndReason.values())
+          .collect(
+              toUnmodifiableMap(
+                  reason -> reason,
+                  reason -> Tag.of("reason", reason.name().toLowerCase(Locale.ROOT))));
+
   private final MeterRegistry registry;
   private final WorkTimers timers;
   private volatile Tags labels = Tags.empty();
+  // The labels of each election, which its meters share.
+  private volatile Map<String, Tags> electionLabels = Map.of();
   private volatile Optional<MeterRegistration> registration = Optional.empty();
 
   /** Creates the extension. The meters are registered when the service opens it. */
@@ -83,8 +105,9 @@ public final class ElectionMetrics implements NodeExtension {
     Registration removal =
         () -> {
           observers.forEach(Registration::close);
+          Set<String> elections = new HashSet<>(node.names());
           registry.getMeters().stream()
-              .filter(meter -> wasRegisteredHere(meter, node.names()))
+              .filter(meter -> wasRegisteredHere(meter, elections))
               .forEach(registry::remove);
         };
     try {
@@ -98,6 +121,9 @@ public final class ElectionMetrics implements NodeExtension {
 
   private void registerAll(NodeStatus node, String nodeName, List<Registration> observers) {
     labels = Tags.of("namespace", node.elections().config().namespace(), "node", nodeName);
+    Map<String, Tags> byElection = new HashMap<>();
+    node.names().forEach(election -> byElection.put(election, labels.and("election", election)));
+    electionLabels = byElection;
     registerSession(node);
     registerHeldUpHandovers(node);
     new StoreMeters(node.elections(), labels).bindTo(registry);
@@ -130,8 +156,9 @@ public final class ElectionMetrics implements NodeExtension {
         : OptionalLong.of(Math.max(0, now - renewedAt.getAsLong()));
   }
 
-  private Tags tags(String election, String... more) {
-    return labels.and("election", election).and(more);
+  private Tags tags(String election) {
+    return Objects.requireNonNullElseGet(
+        electionLabels.get(election), () -> labels.and("election", election));
   }
 
   @Override
@@ -154,7 +181,7 @@ public final class ElectionMetrics implements NodeExtension {
    * Matches by labels and name, because the application's registry can also hold the meters of
    * other elections and of shard groups. The Spring Boot starter removes those of its jobs itself.
    */
-  private boolean wasRegisteredHere(Meter meter, List<String> elections) {
+  private boolean wasRegisteredHere(Meter meter, Set<String> elections) {
     Meter.Id id = meter.getId();
     if (labels.stream()
         .anyMatch(label -> labelDiffers(label.getValue(), id.getTag(label.getKey())))) {
@@ -301,7 +328,7 @@ public final class ElectionMetrics implements NodeExtension {
     for (LifecycleState.Phase phase : LifecycleState.Phase.values()) {
       Gauge.builder("primacy.state", () -> node.election(election).state().phase() == phase ? 1 : 0)
           .description("The phase of the work of this node: 1 for the current phase, else 0.")
-          .tags(tags(election, "state", phase.word()))
+          .tags(tags(election).and(STATE_LABELS.get(phase)))
           .register(registry);
     }
   }
@@ -407,7 +434,7 @@ public final class ElectionMetrics implements NodeExtension {
   private Counter endedCounter(String election, EndReason reason) {
     return Counter.builder("primacy.leaderships.ended")
         .description("Leaderships of this node that ended, by reason.")
-        .tags(tags(election, "reason", reason.name().toLowerCase(Locale.ROOT)))
+        .tags(tags(election).and(REASON_LABELS.get(reason)))
         .register(registry);
   }
 
@@ -416,7 +443,7 @@ public final class ElectionMetrics implements NodeExtension {
         .description(
             "Calls of whileHeld() that ended with NotLeadingException: the action did not run, or"
                 + " was still running when the leadership ended.")
-        .tags(tags(election, "ran", ran ? "yes" : "no"))
+        .tags(tags(election).and("ran", ran ? "yes" : "no"))
         .register(registry);
   }
 }
