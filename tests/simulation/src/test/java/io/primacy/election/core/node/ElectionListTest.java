@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -74,6 +75,7 @@ class ElectionListTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("slow")
   void aThousandElectionsAreAllListedWithoutAWarning() {
     List<String> names = IntStream.range(1_000, 2_000).mapToObj(i -> "e" + i).toList();
     LogCapture lines = LogCapture.of(Level.ALL, ElectionList.class);

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import io.primacy.election.core.record.ElectionNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,6 +30,8 @@ class StoredRecordsTest extends ManualNodeFixture {
 
   @Test
   void recordsAreWrittenAsInTheGoldenFile() throws IOException {
+    // The list of elections would take a version, and so shift all later versions and tokens.
+    store.ignoresWritesTo.add(ElectionNames.FIRST);
     candidacyAndDirectives();
     handoverToCandidateThatNeverConfirms();
     failback();

@@ -49,6 +49,7 @@ class WritePurposeTest extends ManualNodeFixture {
         .containsExactly(
             "OPEN_SESSION sessions/pay-1",
             "OTHER elections/ledger",
+            "OTHER lists/elections",
             "RENEW_SESSION sessions/pay-1",
             "CLOSE_SESSION sessions/pay-1");
   }
