@@ -1,8 +1,14 @@
 package io.primacy.election;
 
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.core.election.TaskContender;
+import io.primacy.election.threads.Threads;
+
 /**
  * The application's code that runs while its node is the leader. A contender is not a candidate:
- * the candidate is the node.
+ * the candidate is the node. For work that is one loop, {@link #whileLeading} creates the
+ * contender. Otherwise, implement both methods:
  *
  * <pre>{@code
  * class Posting implements Contender {
@@ -28,6 +34,42 @@ package io.primacy.election;
  * called, neither is called.
  */
 public interface Contender {
+
+  /** The work of {@link #whileLeading}. */
+  @FunctionalInterface
+  interface Task {
+
+    /**
+     * Works until the thread is interrupted. Return only when all work has ended, including that of
+     * other threads.
+     *
+     * @param leadership check {@link Leadership#isHeld} before each action
+     */
+    void run(Leadership leadership) throws Exception;
+  }
+
+  /**
+   * Returns a contender that runs a task on a new daemon thread for each leadership. When the
+   * leadership is to end, it interrupts that thread once, and waits for it as {@link #revoked}
+   * describes. The task may then throw the {@link InterruptedException}.
+   *
+   * <p>If the task ends by itself, the leadership ends, and the node remains a candidate:
+   *
+   * <ul>
+   *   <li>If it returns, the node is {@linkplain EndReason#NOT_ELIGIBLE not eligible} for one
+   *       renewal interval, so that another node can take over. An operator's pause keeps it out
+   *       until the pause ends.
+   *   <li>If it throws, the work has {@linkplain EndReason#CONTENDER_FAILED failed}, as if {@link
+   *       #granted} had thrown.
+   * </ul>
+   *
+   * <p>The task may call all methods of this library; {@code close()} does not wait there. Several
+   * elections can share the contender, and each runs the task on its own thread. A contender that
+   * delegates to this one must call {@code granted} on the thread on which it was called itself.
+   */
+  static Contender whileLeading(Task task) {
+    return new TaskContender(requireNonNull(task, "task"), Threads.PLATFORM);
+  }
 
   /**
    * Returns a contender that does nothing, for an application that only checks whether it is the

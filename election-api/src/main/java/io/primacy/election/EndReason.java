@@ -12,13 +12,16 @@ public enum EndReason {
   /** The elections of this process were closed. */
   CLOSED,
 
-  /** This node is no longer eligible. */
+  /** This node is no longer eligible, or its {@link Contender.Task} has returned. */
   NOT_ELIGIBLE,
 
   /** An operator drained this node. */
   DRAINED,
 
-  /** {@link Contender#granted} threw an exception, or a component reported its failure. */
+  /**
+   * {@link Contender#granted} or a {@link Contender.Task} threw, or a component reported its
+   * failure.
+   */
   CONTENDER_FAILED,
 
   /** No renewal was confirmed within the lease: the store, the network or this process stopped. */

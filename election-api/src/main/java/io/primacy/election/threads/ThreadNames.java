@@ -44,6 +44,11 @@ public final class ThreadNames {
     return prefix + "-rejected";
   }
 
+  /** Names the thread of a {@code Contender.Task}. */
+  public static String task(String election) {
+    return "primacy-task-" + election;
+  }
+
   /** Names the event loop of a blocking backend. */
   public static String storeLoop(String node) {
     return "store-" + node;

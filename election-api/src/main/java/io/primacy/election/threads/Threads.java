@@ -66,6 +66,21 @@ public final class Threads {
     Thread.ofPlatform().name(name).daemon(false).start(end.toCompletableFuture()::join);
   }
 
+  /** Waits until a thread has ended, even if the caller is interrupted or memory has run out. */
+  public static void joinUninterruptibly(Thread thread) {
+    boolean interrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException | OutOfMemoryError _) { // The exception itself needs memory.
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Creates a thread for {@link Runtime#addShutdownHook}. */
   public static Thread newShutdownHook(Runnable body) {
     return new Thread(body, ThreadNames.SHUTDOWN_HOOK);

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContenderCalls {
 
+  /** Bound during each call of {@code granted}, for a {@link TaskContender}. */
+  static final ScopedValue<TaskContender.Grant> GRANT = ScopedValue.newInstance();
+
   private static final String OUT_OF_MEMORY_ERROR = "java.lang.OutOfMemoryError";
   private static final String MAY_STILL_RUN =
       ". It counts as stopped, but its work may still be running";
@@ -24,13 +27,15 @@ final class ContenderCalls {
   private final Executor threads;
   private final Serial serial;
   private final LogWriter log;
+  private final TaskContender.Listener tasks;
 
   /** The leadership that was granted and is not yet revoked. Confined to the serial executor. */
   private @Nullable HeldLeadership granted;
 
-  ContenderCalls(Executor threads, LogWriter log) {
+  ContenderCalls(Executor threads, LogWriter log, TaskContender.Listener tasks) {
     this.threads = threads;
     this.log = log;
+    this.tasks = tasks;
     this.serial = new Serial(threads);
   }
 
@@ -46,7 +51,6 @@ final class ContenderCalls {
       if (!leadership.isHeld() || !leadership.tryTakeGrant()) {
         return;
       }
-      granted = leadership;
       reportRetryingIfOutOfMemory(callGranted(leadership), result);
     });
   }
@@ -96,8 +100,12 @@ final class ContenderCalls {
   /* Even an Error from user code counts only as a failure of that code, not of the node. */
   private boolean callGranted(HeldLeadership leadership) {
     try {
-      leadership.contender().granted(leadership);
-      return true;
+      return ScopedValue.where(GRANT, new TaskContender.Grant(leadership, tasks, log))
+          .call(() -> {
+            granted = leadership; // Only here, because the scope needs memory.
+            leadership.contender().granted(leadership);
+            return true;
+          });
     } catch (Exception | Error e) {
       recordStartError(leadership, e);
       if (!(leadership.contender() instanceof ReportingContender reporting

@@ -94,7 +94,7 @@ public final class Serial implements Executor {
    * Marks this thread as running user code, and returns whether it already was. Retries after an
    * {@link OutOfMemoryError}, because the contender must be called.
    */
-  private static boolean enterUserCode() {
+  public static boolean enterUserCode() {
     while (true) {
       try {
         boolean nested = IN_USER_CODE.get();

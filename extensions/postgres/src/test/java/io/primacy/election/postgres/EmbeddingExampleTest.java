@@ -38,6 +38,17 @@ class EmbeddingExampleTest {
   private static final long MOST_MILLIS = 1_500; // The lease of the example is 10 s.
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
+  /** Shows that the JVM has waited for the task, and why the leadership ended. */
+  private static final String SLEEP_AND_REPORT =
+      """
+      try {
+        Thread.sleep(1000);
+      } catch (InterruptedException e) {
+        System.out.println("Stopped: " + leadership.ending().toCompletableFuture().join());
+        throw e;
+      }
+      """;
+
   @TempDir private Path directory;
 
   @Test
@@ -74,7 +85,10 @@ class EmbeddingExampleTest {
                     .node("n2")
                     .provider(new PostgresProvider(createDatabase(server)))
                     .build())) {
-      compile(source.replace("localhost/", "localhost:" + server.port() + "/"));
+      compile(
+          source
+              .replace("localhost/", "localhost:" + server.port() + "/")
+              .replace("Thread.sleep(1000);", SLEEP_AND_REPORT));
       Process example =
           JavaCommand.of("Payments")
               .classPath(directory + File.pathSeparator + CLASS_PATH)

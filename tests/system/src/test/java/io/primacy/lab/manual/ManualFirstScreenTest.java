@@ -30,9 +30,7 @@ final class ManualFirstScreenTest {
 
       class Application {
         interface Ledger {
-          void start(FencingToken token);
-
-          void stop();
+          void run(FencingToken token) throws InterruptedException;
         }
 
         void run(java.util.Properties properties, Ledger ledger) {

@@ -243,7 +243,7 @@ class ElectionPremisesTest {
     HeldLeadership leadership = new HeldLeadership("ledger", 9, lease, Contender.withoutWork());
     List<Boolean> starts = new ArrayList<>();
     assertTrue(leadership.tryTakeGrant());
-    new ContenderCalls(Runnable::run, new LogWriter()).grant(leadership, starts::add);
+    new ContenderCalls(Runnable::run, new LogWriter(), (_, _) -> {}).grant(leadership, starts::add);
     assertEquals(List.of(), starts);
   }
 

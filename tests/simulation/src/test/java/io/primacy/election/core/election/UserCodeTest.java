@@ -32,7 +32,7 @@ class UserCodeTest {
 
   private final ManualLoop threads = new ManualLoop();
   private final List<String> told = new ArrayList<>();
-  private final ContenderCalls calls = new ContenderCalls(threads, new LogWriter());
+  private final ContenderCalls calls = new ContenderCalls(threads, new LogWriter(), (_, _) -> {});
   private final Lease lease = new Lease(threads, 1_000_000_000L, Moment.now(threads), () -> {});
   private Exception thrown;
 
