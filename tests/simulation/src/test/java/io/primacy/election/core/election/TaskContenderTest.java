@@ -210,6 +210,21 @@ class TaskContenderTest {
   }
 
   @Test
+  void aWrapperMayCopyTheToken() throws Exception {
+    Contender shared = new TaskContender(_ -> new CountDownLatch(1).await(), delayed);
+    mayRun.complete(null);
+    shared.granted(new HeldLeadership("mail", 7, lease, shared));
+    shared.granted(new HeldLeadership("ledger", 8, lease, shared));
+    shared.granted(new HeldLeadership("ledger", 7, lease, shared));
+
+    shared.revoked(new HeldLeadership("ledger", 7, lease, shared), EndReason.CLOSED);
+
+    assertThat(threads).extracting(Thread::isAlive).containsExactly(true, true, false);
+    shared.revoked(new HeldLeadership("mail", 7, lease, shared), EndReason.CLOSED);
+    shared.revoked(new HeldLeadership("ledger", 8, lease, shared), EndReason.CLOSED);
+  }
+
+  @Test
   void aTaskThatEndsOutOfReachOfItsElectionSaysSo() throws Exception {
     Contender contender = new TaskContender(_ -> {}, delayed);
     try (LogCapture log = LogCapture.of(Level.SEVERE, TaskContender.class)) {
