@@ -2,7 +2,6 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,6 +15,8 @@ import java.util.Optional;
  *     that another application takes part in an election; may be empty
  * @param refusal why the store rejects this process until someone fixes the cause, for example a
  *     missing permission or a wrong password; empty if it does not
+ * @param recovery present if the refusal is only that the store must be recovered first: a short
+ *     form of it, without the steps for an operator
  * @param interruptions the interruptions of the renewals of this node and of those that it watches
  * @param lease the lease of the last confirmed renewal; zero unless the session is open. It changes
  *     if the lease is {@linkplain ElectionsConfig.Builder#adaptiveLease adaptive}
@@ -27,6 +28,7 @@ public record SessionView(
     Renewals renewals,
     String detail,
     Optional<String> refusal,
+    Optional<String> recovery,
     Interruptions interruptions,
     Duration lease) {
 
@@ -36,13 +38,14 @@ public record SessionView(
     requireNonNull(renewals, "renewals");
     requireNonNull(detail, "detail");
     requireNonNull(refusal, "refusal");
+    requireNonNull(recovery, "recovery");
     requireNonNull(interruptions, "interruptions");
     requireNonNull(lease, "lease");
   }
 
   /** Returns whether the {@link #refusal} is only that the store must be recovered first. */
   public boolean awaitsRecovery() {
-    return refusal.filter(RecoveryTexts::isRecovery).isPresent();
+    return recovery.isPresent();
   }
 
   /** The states of a session. */

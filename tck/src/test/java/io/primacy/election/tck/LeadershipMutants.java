@@ -103,6 +103,7 @@ final class LeadershipMutants {
                 Renewals.NONE,
                 session.detail(),
                 Optional.empty(),
+                Optional.empty(),
                 Interruptions.NONE,
                 Duration.ZERO)
             : session;

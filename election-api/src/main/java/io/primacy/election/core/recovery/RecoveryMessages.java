@@ -2,8 +2,8 @@ package io.primacy.election.core.recovery;
 
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.recovery.RecoveryRules.Decision;
+import io.primacy.election.core.store.RecoveryState;
 import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -32,15 +32,18 @@ final class RecoveryMessages {
    * @param store the store's name in the settings
    * @param renewing the sessions that were renewed during the wait
    */
-  static String describe(
+  static RecoveryState describe(
       String store, RecoveryRules rules, String cause, Decision next, Collection<String> renewing) {
-    return rules.findings().title()
-        + " may lack commits that Primacy relies on: "
-        + rules.progress().map(RecoveryProgress::cause).orElse(cause)
-        + ". "
-        + RecoveryTexts.NO_LEADER
-        + ". "
-        + describeStep(store, rules, next, renewing);
+    String finding =
+        rules.findings().title()
+            + " may lack commits that Primacy relies on: "
+            + rules.progress().map(RecoveryProgress::cause).orElse(cause)
+            + ". ";
+    return new RecoveryState(
+        finding
+            + "No node leads until the store is recovered. "
+            + describeStep(store, rules, next, renewing),
+        finding + "See 'primacy status' for what to do.");
   }
 
   static String describeRival(String rivalsName, String ownName) {

@@ -20,7 +20,6 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.WritePurpose;
@@ -216,7 +215,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
                 .store()
                 .failures()
                 .refusal()
-                .filter(message -> !RecoveryTexts.isRecovery(message))
+                .filter(refusal -> !refusal.awaitsRecovery())
                 .isPresent();
     return hasSentOpen && !wasNeverAdmitted;
   }

@@ -5,6 +5,7 @@ import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Lease.Moment;
 import io.primacy.election.core.session.LeaseRules.Choice;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.Refusal;
 import io.primacy.election.core.store.StoreFailures;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -111,6 +112,7 @@ final class SessionLog {
         longestStallNanos,
         failures
             .refusal()
+            .map(Refusal::message)
             .or(failures::failedRenewal)
             .or(() -> failures.latest(context.timing().lease())));
   }

@@ -5,6 +5,7 @@ import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.store.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -64,7 +65,7 @@ public record SessionStatus(
    * @param failure why a record cannot be read at present
    * @param refusal why the store rejects this process
    */
-  public SessionView view(Optional<String> failure, Optional<String> refusal) {
+  public SessionView view(Optional<String> failure, Optional<Refusal> refusal) {
     boolean needsStore = state == SessionView.State.OPEN || state == SessionView.State.OPENING;
     String details =
         Stream.concat(Stream.of(detail), failure.filter(message -> needsStore).stream())
@@ -80,7 +81,8 @@ public record SessionStatus(
         openLease == null ? Duration.ZERO : Duration.ofNanos(openLease.remainingNanos()),
         openLease == null ? Renewals.NONE : openLease.renewals(),
         details,
-        needsStore ? refusal : Optional.empty(),
+        refusal.filter(_ -> needsStore).map(Refusal::message),
+        refusal.filter(_ -> needsStore).flatMap(Refusal::recovery),
         Interruptions.NONE,
         Duration.ofNanos(length));
   }

@@ -2,6 +2,7 @@ package io.primacy.election.core.store;
 
 import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.Secrets;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -70,21 +71,48 @@ public final class StoreFailures {
    *
    * @param access "read" or "written", for the message
    * @param refused whether the failure lasts until someone fixes its cause
+   * @param recovery present if the call failed because the store needs a recovery
    */
   private record Failure(
-      RecordKey key, String access, @Nullable String reason, boolean refused, long at) {
+      RecordKey key,
+      String access,
+      @Nullable String reason,
+      boolean refused,
+      Optional<RecoveryState> recovery,
+      long at) {
     @Override
     public String toString() {
-      return "The record " + key + " cannot be " + access + ": " + reason;
+      return subject() + reason;
+    }
+
+    Refusal toRefusal() {
+      return new Refusal(
+          toString(), recovery.map(state -> subject() + Secrets.redact(state.summary())));
+    }
+
+    private String subject() {
+      return "The record " + key + " cannot be " + access + ": ";
     }
   }
 
   void recordReadFailure(RecordKey key, String reason) {
-    rememberFailedRead(failure(key, "read", reason, /* refused= */ false));
+    rememberFailedRead(failure(key, "read", reason));
   }
 
-  private Failure failure(RecordKey key, String access, String reason, boolean refused) {
-    return new Failure(key, access, advice.complete(reason), refused, time.nanoTime());
+  private Failure failure(RecordKey key, String access, String reason) {
+    return new Failure(
+        key,
+        access,
+        advice.complete(reason),
+        /* refused= */ false,
+        Optional.empty(),
+        time.nanoTime());
+  }
+
+  private Failure failure(
+      RecordKey key, String access, Throwable cause, Optional<RecoveryState> recovery) {
+    return new Failure(
+        key, access, advice.complete(reasonOf(cause)), isRefusal(cause), recovery, time.nanoTime());
   }
 
   private void rememberFailedRead(Failure failure) {
@@ -94,11 +122,10 @@ public final class StoreFailures {
     }
   }
 
-  void recordReadFailure(RecordKey key, Throwable cause) {
-    boolean refused = isRefusal(cause);
-    Failure failure = failure(key, "read", reasonOf(cause), refused);
+  void recordReadFailure(RecordKey key, Throwable cause, Optional<RecoveryState> recovery) {
+    Failure failure = failure(key, "read", cause, recovery);
     rememberFailedRead(failure);
-    refusedRead = refused ? failure : refusedRead;
+    refusedRead = failure.refused ? failure : refusedRead;
   }
 
   /** Clears the failures that a successful read of the record has made obsolete. */
@@ -117,18 +144,18 @@ public final class StoreFailures {
    *
    * @param urgent identifies renewals: no other write of a session record is urgent
    */
-  void recordWriteOutcome(RecordKey key, boolean urgent, WriteOutcome outcome) {
+  void recordWriteOutcome(
+      RecordKey key, boolean urgent, WriteOutcome outcome, Optional<RecoveryState> recovery) {
     boolean isRenewal = urgent && key.kind().equals(RecordKinds.SESSIONS);
     if (!(outcome instanceof WriteOutcome.Unknown unknown)) {
       refusedWrite = null;
       failedRenewal = isRenewal ? null : failedRenewal;
       return;
     }
-    boolean refused = isRefusal(unknown.cause());
-    Failure failure = failure(key, "written", reasonOf(unknown.cause()), refused);
-    refusedWrite = refused ? failure : refusedWrite;
+    Failure failure = failure(key, "written", unknown.cause(), recovery);
+    refusedWrite = failure.refused ? failure : refusedWrite;
     failedRenewal = isRenewal ? failure : failedRenewal;
-    if (refused || isRenewal) {
+    if (failure.refused || isRenewal) {
       log(Level.WARNING, failure);
     }
   }
@@ -140,7 +167,7 @@ public final class StoreFailures {
   void recordOverdueRenewal(RecordKey key, long waitedNanos) {
     if (failedRenewal == null) {
       String reason = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
-      failedRenewal = failure(key, "written", reason, /* refused= */ false);
+      failedRenewal = failure(key, "written", reason);
     }
   }
 
@@ -165,8 +192,8 @@ public final class StoreFailures {
    * Returns why the store rejects this process until someone fixes the cause, such as a permission,
    * a password or a setting.
    */
-  public Optional<String> refusal() {
-    return nonNullOf(refusedWrite, refusedRead).map(Failure::toString).findFirst();
+  public Optional<Refusal> refusal() {
+    return nonNullOf(refusedWrite, refusedRead).map(Failure::toRefusal).findFirst();
   }
 
   /**

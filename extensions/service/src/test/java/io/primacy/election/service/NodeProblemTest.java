@@ -23,7 +23,7 @@ class NodeProblemTest {
           OPENING | 0           | waiting             |                |               |
           OPENING | 0           | waiting, wrong user | wrong user     | wrong user    |
           OPENING | 3           | waiting, wrong user | wrong user     |               | wrong user
-          OPENING | 0           | waiting             | No node leads until the store is recovered | | No node leads until the store is recovered
+          OPENING | 0           | waiting             | lost commits   |               | lost commits
           OPENING | 3           | waiting, disk full  |                |               | waiting, disk full
           OPEN    | 3           | ''                  |                |               |
           OPEN    | 3           | no answer           |                |               | no answer
@@ -46,6 +46,7 @@ class NodeProblemTest {
             Renewals.NONE,
             detail,
             Optional.ofNullable(refusal),
+            Optional.ofNullable(refusal).filter("lost commits"::equals),
             Interruptions.NONE,
             Duration.ZERO);
     Optional<String> found = NodeStatus.problem(session);

@@ -86,6 +86,7 @@ class ObservationTest {
         Renewals.NONE,
         detail,
         Optional.empty(),
+        Optional.empty(),
         Interruptions.NONE,
         Duration.ZERO);
   }

@@ -3,7 +3,6 @@ package io.primacy.election.node.exec;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.node.console.ExitCode;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,19 +74,15 @@ record WaitRules(String election, OnceOptions options) {
   }
 
   private static GiveUp unavailable(SessionView session) {
-    String cause = session.refusal().orElse(session.detail());
-    if (!session.awaitsRecovery()) {
-      return new GiveUp(ExitCode.UNAVAILABLE, "The store cannot be used: " + cause);
-    }
-    // The recovery's instructions are cut off, because cron mails this message for every run, and
+    // The recovery's instructions are left out, because cron mails this message for every run, and
     // they may be outdated when it is read.
-    int instructionsStart = cause.indexOf(RecoveryTexts.NO_LEADER);
     return new GiveUp(
         ExitCode.UNAVAILABLE,
-        (instructionsStart < 0
-                ? cause
-                : cause.substring(0, instructionsStart) + "See 'primacy status' for what to do.")
-            + " If no other node runs, --timeout must cover the whole recovery.");
+        session
+            .recovery()
+            .map(summary ->
+                summary + " If no other node runs, --timeout must cover the whole recovery.")
+            .orElse("The store cannot be used: " + session.refusal().orElse(session.detail())));
   }
 
   private GiveUp notElected(ElectionView view, String node) {

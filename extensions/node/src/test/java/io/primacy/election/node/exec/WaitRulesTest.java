@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.Interruptions;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,16 +14,15 @@ class WaitRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    ", , 20, no answer",
-    "wrong password, 300, 3, wrong password",
-    RecoveryTexts.NO_LEADER + ", , 60, --timeout",
-    RecoveryTexts.INTERRUPTED + ", 300, 300, --timeout",
-    "It may lack commits. "
-        + RecoveryTexts.NO_LEADER
-        + ". Many steps., 5, 5, 5 s. It may lack commits. See 'primacy status' for what to do. If no",
-    RecoveryTexts.NO_LEADER + ", 5, 5, --timeout"
+    ", , , 20, no answer",
+    "wrong password, , 300, 3, wrong password",
+    "No node leads until the store is recovered, , 300, 3, No node leads",
+    "Lost commits. Many steps., Lost commits., , 60, --timeout",
+    "Lost commits. Many steps., Lost commits., 300, 300, --timeout",
+    "Lost commits. Many steps., Lost commits., 5, 5, 5 s. Lost commits. If no"
   })
-  void aRecoveryIsAwaitedWithinTheTimeout(String refusal, Long timeout, int end, String text) {
+  void aRecoveryIsAwaitedWithinTheTimeout(
+      String refusal, String recovery, Long timeout, int end, String text) {
     WaitRules rules =
         new WaitRules(
             "billing",
@@ -42,6 +40,7 @@ class WaitRulesTest {
             Renewals.NONE,
             "no answer",
             Optional.ofNullable(refusal),
+            Optional.ofNullable(recovery),
             Interruptions.NONE,
             Duration.ZERO);
     WaitRules.Progress progress = WaitRules.Progress.startingAt(0);

@@ -55,6 +55,7 @@ class LoopMonitorTest {
             Renewals.NONE,
             "",
             Optional.empty(),
+            Optional.empty(),
             Interruptions.NONE,
             Duration.ZERO);
     pulse.checkLoopIsRunning(waits);
@@ -69,6 +70,7 @@ class LoopMonitorTest {
         remaining,
         Renewals.NONE,
         "",
+        Optional.empty(),
         Optional.empty(),
         Interruptions.NONE,
         Duration.ZERO);

@@ -89,6 +89,7 @@ public final class AnsweringSupervisor implements AutoCloseable {
             Renewals.NONE,
             "",
             Optional.empty(),
+            Optional.empty(),
             Interruptions.NONE,
             Duration.ZERO);
     return (Elections)

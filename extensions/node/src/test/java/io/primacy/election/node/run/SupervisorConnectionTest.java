@@ -212,6 +212,7 @@ class SupervisorConnectionTest {
                         Renewals.NONE,
                         "",
                         Optional.empty(),
+                        Optional.empty(),
                         Interruptions.NONE,
                         Duration.ZERO);
                   }

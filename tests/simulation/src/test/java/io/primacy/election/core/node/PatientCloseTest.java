@@ -90,6 +90,23 @@ class PatientCloseTest {
   }
 
   @Test
+  void aNodeThatAwaitsARecoverySaysSoWithAndWithoutTheSteps() {
+    Instance job = start("job");
+    cluster.isolate(cluster.newest());
+    cluster.servers.promote(cluster.newest().data());
+    for (int tick = 0; tick < 80 && !job.node.session().awaitsRecovery(); tick++) {
+      cluster.run(LEASE / 8);
+    }
+
+    String summary = job.node.session().recovery().orElseThrow();
+
+    String pointer = "See 'primacy status' for what to do.";
+    assertThat(summary).contains("may lack commits").endsWith(pointer);
+    assertThat(job.node.session().refusal().orElseThrow())
+        .startsWith(summary.replace(pointer, "No node leads until the store is recovered. "));
+  }
+
+  @Test
   void closingGivesUpAtItsTimeoutIfTheStoreIsUnreachable() {
     Instance job = start("job");
     cluster.isolate(cluster.newest());

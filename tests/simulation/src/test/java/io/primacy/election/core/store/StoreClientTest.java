@@ -71,8 +71,8 @@ class StoreClientTest {
           }
 
           @Override
-          public void describe(Consumer<Optional<String>> callback) {
-            callback.accept(Optional.of("recovering"));
+          public void describe(Consumer<Optional<RecoveryState>> callback) {
+            callback.accept(Optional.of(new RecoveryState("recovering", "in short")));
           }
         });
     for (var cause : List.of(new BackendException("lost"), BackendException.refused("suspect"))) {
@@ -80,6 +80,18 @@ class StoreClientTest {
       assertEquals("recovering", outcome.cause().getMessage());
       assertEquals(cause.isRefusal(), StoreFailures.isRefusal(outcome.cause()));
     }
+    assertThat(store.failures().refusal().flatMap(Refusal::recovery).orElseThrow())
+        .endsWith("cannot be written: in short");
+  }
+
+  @Test
+  void aRefusalThatOnlyReadsLikeARecoveryIsNone() {
+    write(
+        0,
+        new WriteOutcome.Unknown(
+            BackendException.refused("No node leads until the store is recovered")));
+
+    assertThat(store.failures().refusal().orElseThrow().awaitsRecovery()).isFalse();
   }
 
   @Test
