@@ -124,7 +124,7 @@ final class ConfigReader {
     return this;
   }
 
-  ElectionsConfig read() {
+  ElectionsConfig read(ElectionsConfig.Host host) {
     Choice choice = chooseProvider();
     ElectionProvider provider = choice.provider();
     ConfigSections sections = ConfigSections.split(entries, choice.section());
@@ -165,7 +165,8 @@ final class ConfigReader {
         settings,
         oldStore,
         /* clientOnly= */ false,
-        /* closesAtShutdown= */ true);
+        /* closesAtShutdown= */ true,
+        host);
   }
 
   private Choice chooseProvider() {

@@ -1,6 +1,5 @@
 package io.primacy.election;
 
-import io.primacy.election.internal.UnlistedSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Map;
  * The entries of a configuration, each in exactly one section. The keys of the maps are relative to
  * their section, so {@code primacy.election.zookeeper.connect} appears as {@code connect}.
  *
- * @param provider the settings of the chosen provider, including the {@link UnlistedSettings}
+ * @param provider the settings of the chosen provider
  * @param oldStore the settings below {@code move-from}
  * @param rest everything else below {@code primacy.election}: the general settings, those of other
  *     providers, and mistakes
@@ -31,15 +30,12 @@ record ConfigSections(
   static ConfigSections split(Map<String, String> entries, String providerName) {
     String providerPrefix = PREFIX + providerName + ".";
     Map<String, String> provider = new LinkedHashMap<>();
-    Map<String, String> unlisted = new LinkedHashMap<>();
     Map<String, String> oldStore = new LinkedHashMap<>();
     Map<String, String> rest = new LinkedHashMap<>();
     List<String> outside = new ArrayList<>();
     entries.forEach((key, value) -> {
       if (!providerName.isEmpty() && isBelow(providerPrefix, key)) {
         provider.put(key.substring(providerPrefix.length()), value);
-      } else if (isBelow(PREFIX + UnlistedSettings.PREFIX, key)) {
-        unlisted.put(key.substring(PREFIX.length()), value);
       } else if (isBelow(OldStoreReader.PREFIX, key)) {
         oldStore.put(key.substring(OldStoreReader.PREFIX.length()), value);
       } else if (isBelow(PREFIX, key)) {
@@ -48,8 +44,6 @@ record ConfigSections(
         outside.add(key);
       }
     });
-    // An unlisted setting can also be in the provider's section. If it is in both, this one wins.
-    provider.putAll(unlisted);
     return new ConfigSections(provider, oldStore, rest, outside);
   }
 

@@ -48,6 +48,12 @@ public final class ElectionsConfig {
   private final Optional<OldStore> oldStore;
   private final boolean clientOnly;
   private final boolean closesAtShutdown;
+  private final Host host;
+
+  /** What the code that has loaded the configuration knows beyond the keys of this class. */
+  record Host(Map<String, Candidacy> candidacies, List<String> serviceSections, boolean inTest) {
+    static final Host NONE = new Host(Map.of(), List.of(), /* inTest= */ false);
+  }
 
   /** The store of {@code primacy.election.move-from}. */
   record OldStore(ElectionProvider provider, Settings settings, String namespace) {}
@@ -63,7 +69,8 @@ public final class ElectionsConfig {
       Settings settings,
       Optional<OldStore> oldStore,
       boolean clientOnly,
-      boolean closesAtShutdown) {
+      boolean closesAtShutdown,
+      Host host) {
     this.node = node;
     this.takesFreeName = takesFreeName;
     this.identity = identity;
@@ -75,6 +82,7 @@ public final class ElectionsConfig {
     this.oldStore = oldStore;
     this.clientOnly = clientOnly;
     this.closesAtShutdown = closesAtShutdown;
+    this.host = host;
   }
 
   /**
@@ -86,7 +94,7 @@ public final class ElectionsConfig {
   public static ElectionsConfig parse(Map<String, String> keysAndValues) {
     return new ConfigReader(keysAndValues, Providers::onClassPath, null, null, null, null, null)
         .refusingComments()
-        .read();
+        .read(Host.NONE);
   }
 
   /**
@@ -96,7 +104,8 @@ public final class ElectionsConfig {
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues, Providers providers) {
     requireNonNull(providers, "providers");
-    return new ConfigReader(keysAndValues, () -> providers, null, null, null, null, null).read();
+    return new ConfigReader(keysAndValues, () -> providers, null, null, null, null, null)
+        .read(Host.NONE);
   }
 
   public static Builder builder() {
@@ -179,7 +188,8 @@ public final class ElectionsConfig {
             old.settings,
             Optional.empty(),
             clientOnly,
-            closesAtShutdown));
+            closesAtShutdown,
+            Host.NONE));
   }
 
   /**
@@ -227,12 +237,23 @@ public final class ElectionsConfig {
         settings,
         oldStore,
         isClientOnly,
-        closesItself);
+        closesItself,
+        host);
   }
 
   /** Returns whether the elections close themselves when the JVM shuts down. */
   public boolean closesAtShutdown() {
     return closesAtShutdown;
+  }
+
+  /** Returns what was passed to {@link Builder#requireCandidacies}. */
+  public Map<String, Candidacy> requiredCandidacies() {
+    return host.candidacies;
+  }
+
+  /** Returns what was passed to {@link Builder#requireServiceSections}. */
+  public List<String> requiredServiceSections() {
+    return host.serviceSections;
   }
 
   /** Returns the context in which the provider opens a backend for this configuration. */
@@ -244,7 +265,8 @@ public final class ElectionsConfig {
         timing.maxCallDuration(),
         timing.lease(),
         environment,
-        clientOnly);
+        clientOnly,
+        host.inTest);
   }
 
   /** Returns the configuration as readable text, without secrets. */
@@ -277,6 +299,7 @@ public final class ElectionsConfig {
     private @Nullable Duration shortestLease;
     private @Nullable String identity;
     private @Nullable ElectionProvider oldProvider;
+    private Host host = Host.NONE;
 
     private Builder() {}
 
@@ -381,6 +404,30 @@ public final class ElectionsConfig {
       return this;
     }
 
+    /**
+     * For code that loads a configuration: makes the first campaign in each of these elections fail
+     * if it drops a setting of the configured candidacy.
+     */
+    public Builder requireCandidacies(Map<String, Candidacy> byElection) {
+      host = new Host(Map.copyOf(byElection), host.serviceSections, host.inTest);
+      return this;
+    }
+
+    /**
+     * For code that loads a configuration: makes every campaign fail until an {@code
+     * ElectionService} has applied these sections, such as {@code health}.
+     */
+    public Builder requireServiceSections(List<String> sections) {
+      host = new Host(host.candidacies, List.copyOf(sections), host.inTest);
+      return this;
+    }
+
+    /** For a test framework: tells the store that it need not survive a crash. */
+    public Builder inTest() {
+      host = new Host(host.candidacies, host.serviceSections, /* inTest= */ true);
+      return this;
+    }
+
     /** Sets any key, for example {@code set("primacy.election.zookeeper.connect", "db1:2181")}. */
     public Builder set(String key, String value) {
       raw.put(GeneralSettings.fullKey(requireNonNull(key, "key")), requireNonNull(value, "value"));
@@ -396,7 +443,7 @@ public final class ElectionsConfig {
       return new ConfigReader(
               raw, Providers::onClassPath, provider, timing, shortestLease, identity, oldProvider)
           .refusingComments()
-          .read();
+          .read(host);
     }
   }
 }

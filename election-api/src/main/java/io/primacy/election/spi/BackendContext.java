@@ -22,6 +22,7 @@ import java.time.Duration;
  * @param clientOnly true for a process other than the node, for example an operator command or the
  *     supervisor: it uses the same records, but must not become a voter of the store and must not
  *     change access rights
+ * @param inTest true in an application's test, whose store need not survive a crash
  */
 public record BackendContext(
     String namespace,
@@ -30,7 +31,8 @@ public record BackendContext(
     Duration callTimeout,
     Duration lease,
     Environment environment,
-    boolean clientOnly) {
+    boolean clientOnly,
+    boolean inTest) {
 
   public BackendContext {
     Names.requireValid("namespace", requireNonNull(namespace, "namespace"));
@@ -39,6 +41,26 @@ public record BackendContext(
     requireFinite(callTimeout, "callTimeout");
     requireFinite(lease, "lease");
     requireNonNull(environment, "environment");
+  }
+
+  /** Creates a context with {@code inTest} set to false. */
+  public BackendContext(
+      String namespace,
+      String node,
+      Settings settings,
+      Duration callTimeout,
+      Duration lease,
+      Environment environment,
+      boolean clientOnly) {
+    this(
+        namespace,
+        node,
+        settings,
+        callTimeout,
+        lease,
+        environment,
+        clientOnly,
+        /* inTest= */ false);
   }
 
   /** Creates a context for the node itself, with {@code clientOnly} set to false. */

@@ -3,7 +3,6 @@ package io.primacy.election.spi;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.Nearest;
 import io.primacy.election.internal.Secrets;
-import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.internal.ValueChecks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,9 +74,6 @@ public final class Settings {
       Setting<?> setting = declared.get(key);
       if (setting != null && !setting.isPassThrough()) {
         parse(prefix, setting, value, values, problems);
-      } else if (key.startsWith(UnlistedSettings.PREFIX)) {
-        // Primacy adds these internal keys itself, so no provider declares them.
-        values.put(key, value.text());
       } else {
         passThroughOf(key, declarations)
             .ifPresentOrElse(

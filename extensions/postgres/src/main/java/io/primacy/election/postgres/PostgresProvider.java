@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.internal.DriverLog;
 import io.primacy.election.internal.Library;
-import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.jdbc.internal.LoginSettings;
 import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.postgres.StorageRules.Durability;
@@ -183,9 +182,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   static ConnectionSource connections(BackendContext context, Supplier<JdbcLogin> login) {
     Settings settings = context.settings();
-    StorageRules storage =
-        new StorageRules(
-            settings.find(CHOSEN_DURABILITY), settings.find(UnlistedSettings.IN_TEST).isPresent());
+    StorageRules storage = new StorageRules(settings.find(CHOSEN_DURABILITY), context.inTest());
     return new ConnectionSource(context, login, settings.get(SCHEMA), storage);
   }
 

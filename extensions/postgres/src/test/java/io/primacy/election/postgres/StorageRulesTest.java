@@ -7,8 +7,9 @@ import static io.primacy.election.postgres.Nodes.write;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.UnlistedSettings;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.Environment;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,7 +60,15 @@ final class StorageRulesTest {
     assertRefused("fsync = off", REMOTE, "durability", "replication");
 
     assertUsed(Nodes.url(server));
-    assertUsed(REMOTE, UnlistedSettings.IN_TEST.name(), "true");
+    ElectionsConfig inTest =
+        ElectionsConfig.builder()
+            .node("n1")
+            .provider(new PostgresProvider())
+            .set("election.postgres.url", REMOTE)
+            .set("election.postgres.user", "primacy")
+            .inTest()
+            .build();
+    assertUsed(inTest.provider().open(inTest.backendContext(Environment.system())));
     assertUsed(REMOTE, "durability", "managed");
   }
 
@@ -91,7 +100,11 @@ final class StorageRulesTest {
   }
 
   private static void assertUsed(String url, String... settings) throws Exception {
-    try (ElectionBackend backend = Nodes.open("n1", url, settings)) {
+    assertUsed(Nodes.open("n1", url, settings));
+  }
+
+  private static void assertUsed(ElectionBackend backend) throws Exception {
+    try (backend) {
       await("an answer").until(() -> read(backend, "ledger").equals("nothing"));
     }
   }

@@ -6,8 +6,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.internal.Excerpt;
 import io.primacy.election.internal.ProviderNames;
-import io.primacy.election.internal.UnappliedSettings;
-import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.internal.config.CandidacyReader;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,14 +96,9 @@ final class ServiceConfigReader {
     }
     ElectionsConfig.Builder builder = ElectionsConfig.builder();
     keys.forEach(builder::set);
-    // These internal settings let the node refuse a campaign that leaves them unapplied.
-    builder.set(
-        "election." + UnlistedSettings.SERVICE_SECTIONS.name(),
-        Stream.of("health", "database", "lifecycle")
-            .filter(primacy::has)
-            .collect(Collectors.joining(",")));
-    builder.set(
-        "election." + UnlistedSettings.CANDIDACIES.name(), UnappliedSettings.describe(candidacies));
+    builder.requireCandidacies(candidacies);
+    builder.requireServiceSections(
+        Stream.of("health", "database", "lifecycle").filter(primacy::has).toList());
     return (store == null ? builder : builder.provider(store)).build();
   }
 

@@ -4,8 +4,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.internal.UnappliedSettings;
-import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.spring.internal.StartupException;
 import io.primacy.spring.internal.testing.SpringTest;
@@ -65,7 +63,7 @@ public final class ElectionsConfigFactory {
     problems.addAll(properties.copyTo(builder, /* includeMoveFrom= */ !inTest));
     if (inTest) {
       // Testcontainers turns off fsync, which the PostgreSQL store otherwise refuses.
-      builder.set("election." + UnlistedSettings.IN_TEST.name(), "true");
+      builder.inTest();
     }
     Optional.ofNullable(providerBean)
         // With a stand-in for a missing store, the other settings can still be checked.
@@ -108,9 +106,7 @@ public final class ElectionsConfigFactory {
         attempt(() -> elections.candidacies(() -> name)).orElse(Map.of());
     if (attempt(() -> PrimacyProperties.isCandidate(environment)).orElse(false)) {
       // Makes the campaign fail if a bean has replaced a candidacy and so dropped its settings.
-      builder.set(
-          "election." + UnlistedSettings.CANDIDACIES.name(),
-          UnappliedSettings.describe(candidacies));
+      builder.requireCandidacies(candidacies);
     }
     return builder;
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.core.move.StoreDescription;
-import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Environment;
 import io.primacy.spring.internal.testing.SpringTest;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class MoveFromTest {
     assertThat(old.settings().toString()).contains(OTHER);
     assertThat(old.namespace()).isEqualTo("payments");
     assertThat(config.settings().toString()).doesNotContain(OTHER);
-    assertThat(config.settings().find(UnlistedSettings.IN_TEST)).isEmpty();
+    assertThat(config.backendContext(Environment.system()).inTest()).isFalse();
   }
 
   @Test
@@ -78,7 +78,7 @@ final class MoveFromTest {
     properties.put("primacy.election.move-from.postgres.url", OTHER);
 
     assertThat(create().moveFrom()).isEmpty();
-    assertThat(create().settings().find(UnlistedSettings.IN_TEST)).contains("true");
+    assertThat(create().backendContext(Environment.system()).inTest()).isTrue();
   }
 
   private void addDataSource() {
