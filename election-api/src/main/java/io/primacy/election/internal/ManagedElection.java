@@ -1,6 +1,7 @@
 package io.primacy.election.internal;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.FencingToken;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -10,6 +11,15 @@ import java.util.function.UnaryOperator;
  * Thread-safe.
  */
 public interface ManagedElection {
+
+  /**
+   * Sets the reports for later campaigns with this very contender. Only the latest call counts, but
+   * a campaign that has begun keeps its reports.
+   */
+  void describe(Contender contender, WorkReports reports);
+
+  /** Returns the reports that a campaign with this contender would have. */
+  WorkReports reportsOf(Contender contender);
 
   /**
    * Sets a function that modifies every candidacy that the application chooses, for example to make

@@ -4,7 +4,6 @@ import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.threads.Threads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -108,8 +107,7 @@ final class ContenderCalls {
           });
     } catch (Exception | Error e) {
       recordStartError(leadership, e);
-      if (!(leadership.contender() instanceof ReportingContender reporting
-          && reporting.hasLogged(e))) {
+      if (!leadership.reports().hasLogged(e)) {
         logFailure("granted", leadership, "", e);
       } else if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.core.safety.Lease;
+import io.primacy.election.internal.WorkReports;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +25,7 @@ public final class HeldLeadership implements Leadership {
   private final String election;
   private final FencingToken token;
   private final Lease lease;
-  private final Contender contender;
+  private final Work work;
   private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
   private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
   private volatile boolean hasEnded; // Written by the event loop.
@@ -33,11 +34,11 @@ public final class HeldLeadership implements Leadership {
   private volatile String startError = "";
   private @Nullable EndReason endReason; // Guarded by ending.
 
-  public HeldLeadership(String election, long epoch, Lease lease, Contender contender) {
+  public HeldLeadership(String election, long epoch, Lease lease, Work work) {
     this.election = election;
     this.token = new FencingToken(epoch);
     this.lease = lease;
-    this.contender = contender;
+    this.work = work;
   }
 
   @Override
@@ -78,7 +79,11 @@ public final class HeldLeadership implements Leadership {
   }
 
   Contender contender() {
-    return contender;
+    return work.contender();
+  }
+
+  WorkReports reports() {
+    return work.reports();
   }
 
   /** Ends the leadership, so that {@link #isHeld} returns false. */

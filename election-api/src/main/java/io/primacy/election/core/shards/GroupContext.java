@@ -1,8 +1,10 @@
 package io.primacy.election.core.shards;
 
+import io.primacy.election.Contender;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
@@ -26,8 +28,11 @@ interface GroupContext {
    */
   LeaderElection members(String group);
 
-  /** Returns the election of a shard. This node follows its record until {@link #releaseShard}. */
-  LeaderElection followShard(String election);
+  /**
+   * Returns the election of a shard, in which this contender will campaign. This node follows its
+   * record until {@link #releaseShard}.
+   */
+  LeaderElection followShard(String election, Contender contender, WorkReports reports);
 
   /**
    * Stops following a shard's election, unless the application uses that election itself. Called

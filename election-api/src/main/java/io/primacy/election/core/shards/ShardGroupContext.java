@@ -1,5 +1,6 @@
 package io.primacy.election.core.shards;
 
+import io.primacy.election.Contender;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
@@ -9,6 +10,7 @@ import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
@@ -33,7 +35,7 @@ public final class ShardGroupContext implements GroupContext {
 
     LeaderElection members(String group);
 
-    LeaderElection follow(String election);
+    LeaderElection follow(String election, Contender contender, WorkReports reports);
 
     void release(String election);
 
@@ -76,8 +78,8 @@ public final class ShardGroupContext implements GroupContext {
   }
 
   @Override
-  public LeaderElection followShard(String election) {
-    return host.follow(election);
+  public LeaderElection followShard(String election, Contender contender, WorkReports reports) {
+    return host.follow(election, contender, reports);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
 import io.primacy.election.internal.TimeLimited;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the process halts because of such a call ({@link WhenStuck#HALT}), all components together
  * must stop before the drain limit expires, or before the lease of a lost leadership does.
  */
-final class ComponentRunner implements LeaderWork {
+final class ComponentRunner implements LeaderWork, WorkReports {
 
   private static final Logger LOG = System.getLogger(ComponentRunner.class.getName());
   private static final Duration LEASE_CHECK_INTERVAL = Duration.ofMillis(10);
@@ -80,6 +81,11 @@ final class ComponentRunner implements LeaderWork {
       start(component, activation, reports);
     }
     return components.isEmpty() ? "nothing to start" : started.size() + " started";
+  }
+
+  @Override
+  public WorkReports workReports() {
+    return this;
   }
 
   @Override

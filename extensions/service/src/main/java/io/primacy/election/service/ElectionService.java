@@ -147,7 +147,9 @@ public final class ElectionService implements AutoCloseable {
 
   private void campaign(String election, CandidacyController candidacy) {
     Lifecycle lifecycle = lifecycle(election);
-    Contender contender = lifecycle.asReportingContender(extensions.wrap(election, lifecycle));
+    Contender contender = extensions.wrap(election, lifecycle);
+    Internals.election(elections, election)
+        .ifPresent(managed -> managed.describe(contender, lifecycle));
     elections.election(election).observe(lifecycle);
     // The result is ignored, because the election's views and Elections.failed() report it too.
     candidacy.campaign(contender);

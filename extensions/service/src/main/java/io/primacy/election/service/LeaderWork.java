@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.WorkReports;
 
 /**
  * What a {@link Lifecycle} starts and stops with the leadership: either a list of components or the
@@ -34,21 +34,6 @@ interface LeaderWork {
   /** Stops what was started. */
   void stop(Activation activation, EndReason reason, Reports reports) throws Exception;
 
-  /** See {@link ReportingContender#hasStartLimit}. Any thread may call this. */
-  default boolean hasStartLimit() {
-    return false;
-  }
-
-  /** See {@link ReportingContender#hasStuckWork}. Any thread may call this. */
-  default boolean hasStuckWork() {
-    return false;
-  }
-
-  /** See {@link ReportingContender#describeWork()}. Any thread may call this. */
-  String describeWork();
-
-  /** See {@link ReportingContender#exceededDrainLimit}. */
-  default boolean exceededDrainLimit() {
-    return false;
-  }
+  /** Returns what the election may ask about this work, on any thread. */
+  WorkReports workReports();
 }

@@ -12,7 +12,7 @@ import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.WorkReports;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * another node can lead. Work that hangs cannot prolong a leadership, but it holds up a planned
  * handover.
  */
-final class Lifecycle implements Contender, ElectionObserver {
+final class Lifecycle implements Contender, WorkReports, ElectionObserver {
 
   private static final Logger LOG = System.getLogger(Lifecycle.class.getName());
 
@@ -101,7 +101,12 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   /** Creates the lifecycle of a contender that does the work itself. */
   static Lifecycle of(Elections elections, String election, Contender contender) {
-    return new Lifecycle(elections, election, new ContenderWork(contender), InstantSource.system());
+    WorkReports reports =
+        Internals.election(elections, election)
+            .map(managed -> managed.reportsOf(contender))
+            .orElseGet(() -> WorkReports.plain(contender));
+    return new Lifecycle(
+        elections, election, new ContenderWork(contender, reports), InstantSource.system());
   }
 
   /**
@@ -167,47 +172,29 @@ final class Lifecycle implements Contender, ElectionObserver {
     }
   }
 
-  /**
-   * Wraps the contender so that the election can ask which failure was logged here, and which
-   * limits the work has. The wrappers that extensions add would otherwise hide this information.
-   */
-  Contender asReportingContender(Contender wrapped) {
-    return new ReportingContender() {
-      @Override
-      public void granted(Leadership leadership) throws Exception {
-        wrapped.granted(leadership);
-      }
+  @Override
+  public boolean hasLogged(Throwable thrown) {
+    return thrown.equals(loggedFailure);
+  }
 
-      @Override
-      public void revoked(Leadership leadership, EndReason reason) throws Exception {
-        wrapped.revoked(leadership, reason);
-      }
+  @Override
+  public boolean hasStartLimit() {
+    return work.workReports().hasStartLimit();
+  }
 
-      @Override
-      public boolean hasLogged(Throwable thrown) {
-        return thrown.equals(loggedFailure);
-      }
+  @Override
+  public boolean hasStuckWork() {
+    return work.workReports().hasStuckWork();
+  }
 
-      @Override
-      public boolean hasStartLimit() {
-        return work.hasStartLimit();
-      }
+  @Override
+  public String describeWork() {
+    return work.workReports().describeWork();
+  }
 
-      @Override
-      public boolean hasStuckWork() {
-        return work.hasStuckWork();
-      }
-
-      @Override
-      public String describeWork() {
-        return work.describeWork();
-      }
-
-      @Override
-      public boolean exceededDrainLimit() {
-        return work.exceededDrainLimit();
-      }
-    };
+  @Override
+  public boolean exceededDrainLimit() {
+    return work.workReports().exceededDrainLimit();
   }
 
   private void onComponentFailure(Activation dead, Throwable cause) {
@@ -270,7 +257,7 @@ final class Lifecycle implements Contender, ElectionObserver {
   }
 
   /** The application's own contender, which is called without start and stop limits. */
-  record ContenderWork(Contender contender) implements LeaderWork {
+  record ContenderWork(Contender contender, WorkReports workReports) implements LeaderWork {
 
     @Override
     public String start(Activation activation, Reports reports) throws Exception {
@@ -281,21 +268,6 @@ final class Lifecycle implements Contender, ElectionObserver {
     @Override
     public void stop(Activation activation, EndReason reason, Reports reports) throws Exception {
       contender.revoked(activation.leadership(), reason);
-    }
-
-    @Override
-    public boolean hasStartLimit() {
-      return contender instanceof ReportingContender reporting && reporting.hasStartLimit();
-    }
-
-    @Override
-    public String describeWork() {
-      return ReportingContender.describeWork(contender);
-    }
-
-    @Override
-    public boolean exceededDrainLimit() {
-      return contender instanceof ReportingContender reporting && reporting.exceededDrainLimit();
     }
   }
 }

@@ -12,7 +12,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.service.metrics.ElectionMetrics;
 import java.io.IOException;
 import java.util.List;
@@ -284,13 +285,20 @@ class LifecycleTest {
   @Test
   void theElectionLearnsHowAContenderStoppedEvenIfItThrew() throws Exception {
     Contender contender =
-        new ReportingContender() {
+        new Contender() {
           @Override
           public void granted(Leadership leadership) {}
 
           @Override
           public void revoked(Leadership leadership, EndReason reason) throws IOException {
             throw new IOException("thrown by the test");
+          }
+        };
+    WorkReports reports =
+        new WorkReports() {
+          @Override
+          public String describeWork() {
+            return "the program";
           }
 
           @Override
@@ -303,15 +311,16 @@ class LifecycleTest {
             return true;
           }
         };
+    Internals.administration(play.elections).managed("ledger").describe(contender, reports);
     Lifecycle lifecycle = Lifecycle.of(play.elections, "ledger", contender);
     lifecycle.granted(leadership);
 
     assertThrows(IOException.class, () -> lifecycle.revoked(leadership, EndReason.HANDED_OVER));
 
     assertEquals(LifecycleState.Phase.PASSIVE, lifecycle.state().phase());
-    assertTrue(Rehearsal.reporting(lifecycle).exceededDrainLimit());
-    assertTrue(Rehearsal.reporting(lifecycle).hasStartLimit());
-    assertTrue(Rehearsal.reporting(play.lifecycle(play.journal)).hasStartLimit());
+    assertTrue(lifecycle.exceededDrainLimit());
+    assertTrue(lifecycle.hasStartLimit());
+    assertTrue(play.lifecycle(play.journal).hasStartLimit());
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -120,11 +119,6 @@ final class Rehearsal implements AutoCloseable {
           }
         },
         OwnThread::start);
-  }
-
-  /** Returns the lifecycle as the election sees it. */
-  static ReportingContender reporting(Lifecycle lifecycle) {
-    return (ReportingContender) lifecycle.asReportingContender(lifecycle);
   }
 
   /** Makes a node a candidate, as {@link ElectionService#start} does. */

@@ -99,7 +99,7 @@ class StuckComponentTest {
     CompletableFuture<Boolean> stuckWhileStopping = new CompletableFuture<>();
     play.journal.starts(FakeComponent.deafUntil(play.release));
     play.journal.stops(activation -> {
-      stuckWhileStopping.complete(Rehearsal.reporting(lifecycle).hasStuckWork());
+      stuckWhileStopping.complete(lifecycle.hasStuckWork());
       throw new AssertionError("thrown by the test");
     });
 
@@ -110,7 +110,7 @@ class StuckComponentTest {
 
     assertEquals("journal did not start within 200 ms, and did not return", thrown.getMessage());
     assertTrue(stuckWhileStopping.get());
-    await("freed").until(() -> !Rehearsal.reporting(lifecycle).hasStuckWork());
+    await("freed").until(() -> !lifecycle.hasStuckWork());
     assertThat(play.log)
         .containsExactly("start journal 5", "started journal 5", "stop journal 5 LEASE_EXPIRED");
   }
@@ -129,7 +129,7 @@ class StuckComponentTest {
 
     play.release.countDown();
 
-    await("freed").until(() -> !Rehearsal.reporting(lifecycle).hasStuckWork());
+    await("freed").until(() -> !lifecycle.hasStuckWork());
     assertThat(play.log).containsExactly("start journal 5");
   }
 
@@ -149,7 +149,7 @@ class StuckComponentTest {
 
     await("freed").until(() -> !node.candidacy().attributes().toString().contains("listener"));
     assertFalse(node.candidacy().eligible());
-    assertTrue(Rehearsal.reporting(lifecycle).hasStuckWork());
+    assertTrue(lifecycle.hasStuckWork());
     assertEquals(LifecycleState.Phase.FAILED, lifecycle.state().phase());
 
     play.release.countDown();

@@ -3,13 +3,14 @@ package io.primacy.election.node.exec;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.run.NodeCommand;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The runner is also a health check, which makes the node give up the leadership after the
  * program has failed; see {@link RestartBackoff}.
  */
-public final class ProgramRunner implements ReportingContender, HealthCheck, NodeProcess.Work {
+public final class ProgramRunner implements Contender, WorkReports, HealthCheck, NodeProcess.Work {
 
   /**
    * The drain limit passed to the elections, which is in effect unlimited. The configured drain
@@ -112,6 +113,12 @@ public final class ProgramRunner implements ReportingContender, HealthCheck, Nod
   }
 
   @Override
+  public void describeTo(Elections elections) {
+    Internals.election(elections, election)
+        .ifPresent(managed -> managed.describe(this, /* reports= */ this));
+  }
+
+  @Override
   public void addTo(ElectionService.Builder service) {
     service.contender(election, this);
     service.healthCheck(new NamedCheck("program", Set.of(election), SCHEDULE, this));
@@ -155,6 +162,11 @@ public final class ProgramRunner implements ReportingContender, HealthCheck, Nod
   @Override
   public Result check(Duration timeout) {
     return backoff.check(timeout);
+  }
+
+  @Override
+  public String describeWork() {
+    return WorkReports.plain(this).describeWork();
   }
 
   @Override

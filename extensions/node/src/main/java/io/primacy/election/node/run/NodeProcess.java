@@ -29,6 +29,9 @@ public final class NodeProcess {
     /** Adds contenders, components and health checks. */
     void addTo(ElectionService.Builder service);
 
+    /** Called before {@link #addTo}, so that the work can tell the elections about its limits. */
+    default void describeTo(Elections elections) {}
+
     /** Turns a configured candidacy into the one that the node publishes. */
     default Candidacy adjust(Candidacy configured) {
       return configured;
@@ -86,6 +89,7 @@ public final class NodeProcess {
       config
           .candidacies()
           .forEach(each -> builder.candidate(each.election(), work.adjust(each.candidacy())));
+      work.describeTo(elections);
       work.addTo(builder);
       service = builder.build();
       supervisor =

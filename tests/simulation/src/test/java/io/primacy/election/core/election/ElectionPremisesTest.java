@@ -240,7 +240,8 @@ class ElectionPremisesTest {
   void workWhoseDrainWasSkippedNeverStarts() {
     ManualLoop clock = new ManualLoop();
     Lease lease = new Lease(clock, TIMING.lease().toNanos(), Lease.Moment.now(clock), () -> {});
-    HeldLeadership leadership = new HeldLeadership("ledger", 9, lease, Contender.withoutWork());
+    HeldLeadership leadership =
+        new HeldLeadership("ledger", 9, lease, new Work(Contender.withoutWork()));
     List<Boolean> starts = new ArrayList<>();
     assertTrue(leadership.tryTakeGrant());
     new ContenderCalls(Runnable::run, new LogWriter(), (_, _) -> {}).grant(leadership, starts::add);

@@ -60,7 +60,7 @@ class TaskContenderTest {
       };
 
   private HeldLeadership grant(Contender contender) {
-    HeldLeadership leadership = new HeldLeadership("ledger", 7, lease, contender);
+    HeldLeadership leadership = new HeldLeadership("ledger", 7, lease, new Work(contender));
     calls.grant(leadership, succeeded -> told.add("granted " + succeeded));
     return leadership;
   }
@@ -194,7 +194,7 @@ class TaskContenderTest {
     Contender shared = new TaskContender(_ -> new CountDownLatch(1).await(), delayed);
     List<Leadership> leaderships =
         List.of(1, 2, 3).stream()
-            .<Leadership>map(_ -> new HeldLeadership("ledger", 7, lease, shared))
+            .<Leadership>map(_ -> new HeldLeadership("ledger", 7, lease, new Work(shared)))
             .toList();
     mayRun.complete(null);
     for (Leadership leadership : leaderships) {
@@ -213,22 +213,22 @@ class TaskContenderTest {
   void aWrapperMayCopyTheToken() throws Exception {
     Contender shared = new TaskContender(_ -> new CountDownLatch(1).await(), delayed);
     mayRun.complete(null);
-    shared.granted(new HeldLeadership("mail", 7, lease, shared));
-    shared.granted(new HeldLeadership("ledger", 8, lease, shared));
-    shared.granted(new HeldLeadership("ledger", 7, lease, shared));
+    shared.granted(new HeldLeadership("mail", 7, lease, new Work(shared)));
+    shared.granted(new HeldLeadership("ledger", 8, lease, new Work(shared)));
+    shared.granted(new HeldLeadership("ledger", 7, lease, new Work(shared)));
 
-    shared.revoked(new HeldLeadership("ledger", 7, lease, shared), EndReason.CLOSED);
+    shared.revoked(new HeldLeadership("ledger", 7, lease, new Work(shared)), EndReason.CLOSED);
 
     assertThat(threads).extracting(Thread::isAlive).containsExactly(true, true, false);
-    shared.revoked(new HeldLeadership("mail", 7, lease, shared), EndReason.CLOSED);
-    shared.revoked(new HeldLeadership("ledger", 8, lease, shared), EndReason.CLOSED);
+    shared.revoked(new HeldLeadership("mail", 7, lease, new Work(shared)), EndReason.CLOSED);
+    shared.revoked(new HeldLeadership("ledger", 8, lease, new Work(shared)), EndReason.CLOSED);
   }
 
   @Test
   void aTaskThatEndsOutOfReachOfItsElectionSaysSo() throws Exception {
     Contender contender = new TaskContender(_ -> {}, delayed);
     try (LogCapture log = LogCapture.of(Level.SEVERE, TaskContender.class)) {
-      contender.granted(new HeldLeadership("by-hand", 7, lease, contender));
+      contender.granted(new HeldLeadership("by-hand", 7, lease, new Work(contender)));
 
       runTask();
 

@@ -47,7 +47,7 @@ class UserCodeTest {
           (leadership, reason) -> told.add("revoked " + leadership.token() + " " + reason));
 
   private HeldLeadership leadership(long token) {
-    return new HeldLeadership("ledger", token, lease, contender);
+    return new HeldLeadership("ledger", token, lease, new Work(contender));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.EndReason;
@@ -15,7 +16,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.LogCapture;
@@ -157,7 +158,7 @@ class ElectionNotesTest extends ManualNodeFixture {
   @Test
   void aSlowStartWithALimitIsNotAdvisedToGetOne() {
     try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.election.core.election")) {
-      node.election("ledger").campaign(Candidacy.plain(), new LimitedWork());
+      campaignWithLimitedWork();
       passWithoutCallbacks(40_000);
 
       assertThat(log.messages())
@@ -170,7 +171,7 @@ class ElectionNotesTest extends ManualNodeFixture {
 
   @Test
   void anOperatorLearnsThatWorkWasEndedAtItsOwnDrainLimit() {
-    node.election("ledger").campaign(Candidacy.plain(), new LimitedWork());
+    campaignWithLimitedWork();
     pass(100);
     Node other = open("n2");
     join(other);
@@ -181,7 +182,12 @@ class ElectionNotesTest extends ManualNodeFixture {
     assertThat(outcome).isCompletedWithValue(HandoverOutcome.DRAIN_TOO_LONG);
   }
 
-  private static final class LimitedWork implements ReportingContender {
+  private static final class LimitedWork implements Contender, WorkReports {
+    @Override
+    public String describeWork() {
+      return WorkReports.plain(this).describeWork();
+    }
+
     @Override
     public void granted(Leadership leadership) {}
 
@@ -372,5 +378,11 @@ class ElectionNotesTest extends ManualNodeFixture {
     for (long i = 0; i < millis; i += 10) {
       loop.pass(10);
     }
+  }
+
+  private void campaignWithLimitedWork() {
+    LimitedWork work = new LimitedWork();
+    Internals.administration(node).managed("ledger").describe(work, work);
+    node.election("ledger").campaign(Candidacy.plain(), work);
   }
 }

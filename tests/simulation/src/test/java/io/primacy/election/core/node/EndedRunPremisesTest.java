@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.HeldLock;
@@ -15,8 +16,8 @@ import io.primacy.election.Shards;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ManagedElection;
-import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.internal.StoppedVoters;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EmbeddedBackend;
 import io.primacy.election.tck.sim.TestProvider;
@@ -40,7 +41,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
   private boolean isOutOfMemory;
 
   /** Returns from its calls, but may leave a component running. */
-  private static final class Service implements ReportingContender {
+  private static final class Service implements Contender, WorkReports {
 
     boolean isStuck;
 
@@ -49,6 +50,11 @@ class EndedRunPremisesTest extends ManualNodeFixture {
 
     @Override
     public void revoked(Leadership leadership, EndReason reason) {}
+
+    @Override
+    public String describeWork() {
+      return WorkReports.plain(this).describeWork();
+    }
 
     @Override
     public boolean hasStuckWork() {
@@ -195,6 +201,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
   private Service leadAndGetStuck(Node voter) {
     Service service = new Service();
     LeaderElection election = voter.election("ledger");
+    Internals.administration(voter).managed("ledger").describe(service, service);
     election.campaign(Candidacy.plain(), service);
     pass(1_000);
     assertThat(election.leadership()).isPresent();

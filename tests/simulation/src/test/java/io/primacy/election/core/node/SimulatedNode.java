@@ -1,6 +1,7 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
@@ -8,7 +9,8 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.WorkReports;
 import io.primacy.election.spi.BatchingConnection;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.tck.sim.FaultyMachine;
@@ -105,6 +107,7 @@ final class SimulatedNode {
   SimulatedContender stand(String election, Candidacy candidacy) {
     SimulatedContender contender =
         contenders.computeIfAbsent(election, e -> new SimulatedContender(e, election(e)));
+    Internals.administration(process).managed(election).describe(contender, contender);
     contender.campaigning = true;
     contender.withdrawn = false;
     contender.confirmedIneligible = false;
@@ -172,7 +175,7 @@ final class SimulatedNode {
   /**
    * The application's code in one election. It reports each callback to the {@link SafetyChecker}.
    */
-  final class SimulatedContender implements ReportingContender {
+  final class SimulatedContender implements Contender, WorkReports {
     final String election;
     final LeaderElection handle;
     boolean campaigning; // The test wants it to be a candidate.
@@ -224,6 +227,11 @@ final class SimulatedNode {
       if (cluster.hasSlowWork && cluster.scheduler.chance(0.6)) {
         lateWork = new LateWork(cluster, SimulatedNode.this, this, leadership.token(), reason);
       }
+    }
+
+    @Override
+    public String describeWork() {
+      return WorkReports.plain(this).describeWork();
     }
 
     @Override

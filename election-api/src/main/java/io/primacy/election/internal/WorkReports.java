@@ -3,10 +3,16 @@ package io.primacy.election.internal;
 import io.primacy.election.Contender;
 
 /**
- * A contender that logs its own failures or enforces its own timeouts. The election calls these
- * methods to find out what the contender has already handled.
+ * What an election asks about work that logs its own failures or enforces its own timeouts. The
+ * reports travel {@linkplain ManagedElection#describe beside the contender}, so that no wrapper of
+ * the contender can hide them.
  */
-public interface ReportingContender extends Contender {
+public interface WorkReports {
+
+  /** Returns the reports of a contender that has none. They run none of the application's code. */
+  static WorkReports plain(Contender contender) {
+    return () -> "the contender " + contender.getClass().getName();
+  }
 
   /** Returns whether the exception that {@code granted} has just thrown is already in the log. */
   default boolean hasLogged(Throwable thrown) {
@@ -27,16 +33,7 @@ public interface ReportingContender extends Contender {
   }
 
   /** Names the work that has not stopped yet, for operators. Called on the event loop. */
-  default String describeWork() {
-    return "the contender " + getClass().getName();
-  }
-
-  /** Names the work of any contender, without running the application's code. */
-  static String describeWork(Contender contender) {
-    return contender instanceof ReportingContender reporting
-        ? reporting.describeWork()
-        : "the contender " + contender.getClass().getName();
-  }
+  String describeWork();
 
   /**
    * Returns whether the last call of {@code revoked} had to end the work by force at its drain
