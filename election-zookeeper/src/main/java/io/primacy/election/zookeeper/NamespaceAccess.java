@@ -2,7 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;
@@ -177,7 +177,7 @@ final class NamespaceAccess {
             found.filter(ZnodeAcl::isOpen).isEmpty()
                 ? List.of()
                 : List.of(
-                    WarningTexts.unsafe(
+                    StoreWarning.unsafe(
                         "Any ZooKeeper client can change "
                             + root
                             + " (its ACL contains world:anyone), and so take the name of a new"
@@ -244,7 +244,7 @@ final class NamespaceAccess {
     if (ZookeeperSettings.hasAccess(settings, Access.OPEN)) {
       return warning;
     }
-    return WarningTexts.unsafe(
+    return StoreWarning.unsafe(
         ZookeeperSettings.hasAccess(settings, Access.CREATOR)
             ? warning
             : warning + " To accept this, set primacy.election.zookeeper.acl = open.");

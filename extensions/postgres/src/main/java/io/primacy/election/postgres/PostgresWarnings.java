@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class PostgresWarnings {
         && (server.skipsSync()
             || database.text("SELECT current_setting('full_page_writes')").equals("off"))) {
       warnings.add(
-          WarningTexts.unsafe(
+          StoreWarning.unsafe(
               "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
                   + " loses commits, and two nodes can lead. Turn both on."));
     }
@@ -44,7 +44,7 @@ final class PostgresWarnings {
     if (defaultSyncCommit.equals("off")
         || (defaultSyncCommit.equals("local") && replication.commitsWait())) {
       warnings.add(
-          WarningTexts.unsafe(
+          StoreWarning.unsafe(
               "The default of synchronous_commit is "
                   + defaultSyncCommit
                   + ": a failure of the primary can lose the application's last commits."
@@ -78,7 +78,7 @@ final class PostgresWarnings {
     if (replication.isVisible()) {
       replicationWarning(replication.setting(), standbys, failoverAdvice).ifPresent(warnings::add);
     }
-    replication.falseStandbyProblem().map(WarningTexts::unsafe).ifPresent(warnings::add);
+    replication.falseStandbyProblem().map(StoreWarning::unsafe).ifPresent(warnings::add);
     replication
         .doubt()
         .map(doubt ->

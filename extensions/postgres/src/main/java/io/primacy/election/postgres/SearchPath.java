@@ -2,7 +2,7 @@ package io.primacy.election.postgres;
 
 import static java.util.stream.Collectors.joining;
 
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.jdbc.internal.Dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ final class SearchPath {
     List<String> duplicates = duplicates();
     if (!duplicates.isEmpty()) {
       return Optional.of(
-          WarningTexts.unsafe(
+          StoreWarning.unsafe(
               cause
                   + "Tables now exist twice, and the application sees the rows of only one: that schema"
                   + " has its own version of "

@@ -1,7 +1,7 @@
 package io.primacy.election.jdbc.internal;
 
 import io.primacy.election.internal.JvmProxy;
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.jdbc.internal.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
@@ -103,7 +103,7 @@ public final class Primary<C extends SqlConnection> {
     return rivals.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            WarningTexts.unsafe(
+            StoreWarning.unsafe(
                 "More than one server in the URL accepts writes. This process uses "
                     + self.address()
                     + ", but your application can also commit on "

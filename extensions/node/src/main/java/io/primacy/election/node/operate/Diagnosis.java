@@ -8,6 +8,7 @@ import io.primacy.election.StoreMove.Phase;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.run.LeaseStatistics;
 import io.primacy.election.node.run.StoreProbe;
@@ -244,7 +245,10 @@ record Diagnosis(NamespaceConnection operator) {
       List<String> warnings = operator.await("report problems with its configuration", answer);
       return warnings.isEmpty()
           ? List.of(Finding.good(subject, store + " reports no problem with its configuration"))
-          : warnings.stream().map(warning -> Finding.storeWarning(subject, warning)).toList();
+          : warnings.stream()
+              .map(StoreWarning::parse)
+              .map(warning -> Finding.storeWarning(subject, warning))
+              .toList();
     } catch (CommandException e) {
       return List.of(Finding.bad(subject, String.valueOf(e.getMessage())));
     }

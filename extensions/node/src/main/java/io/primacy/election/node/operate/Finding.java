@@ -1,6 +1,6 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.node.console.Table;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,10 +41,13 @@ record Finding(Verdict verdict, String subject, String message, Optional<String>
   }
 
   /** Even an unmarked warning withholds the all-clear, because a vendor may not mark any. */
-  static Finding storeWarning(String subject, String warning) {
-    return WarningTexts.isUnsafe(warning)
-        ? bad(subject, warning)
-        : new Finding(Verdict.NOTE, subject, warning, Optional.of("The store has a warning"));
+  static Finding storeWarning(String subject, StoreWarning warning) {
+    return switch (warning.kind()) {
+      case UNSAFE -> bad(subject, warning.text());
+      case NOTE ->
+          new Finding(
+              Verdict.NOTE, subject, warning.text(), Optional.of("The store has a warning"));
+    };
   }
 
   static Finding bad(String subject, String message) {

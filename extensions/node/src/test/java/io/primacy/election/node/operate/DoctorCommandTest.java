@@ -17,7 +17,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.WarningTexts;
+import io.primacy.election.internal.StoreWarning;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -197,9 +197,13 @@ class DoctorCommandTest {
 
   @Test
   void anUnsafeStoreIsBadAndNoWarningGetsAnAllClear() {
-    Finding ours = Finding.storeWarning("store settings", WarningTexts.unsafe("Two primaries."));
-    Finding vendors = Finding.storeWarning("store settings", "Unsafe: Everyone can write.");
-    Finding other = Finding.storeWarning("store settings", "A certificate expires soon.");
+    Finding ours =
+        Finding.storeWarning(
+            "store settings", StoreWarning.parse(StoreWarning.unsafe("Two primaries.")));
+    Finding vendors =
+        Finding.storeWarning("store settings", StoreWarning.parse("Unsafe: Everyone can write."));
+    Finding other =
+        Finding.storeWarning("store settings", StoreWarning.parse("A certificate expires soon."));
 
     assertThat(List.of(ours, vendors, other))
         .extracting(Finding::verdict)
