@@ -37,12 +37,4 @@ public final class Internals {
   public static LogWriter log(Elections elections) {
     return find(elections).map(Administration::log).orElseGet(LogWriter::new);
   }
-
-  /**
-   * Returns the recovery controls of a node. The caller must have opened the node itself, because
-   * the cast fails for a wrapper.
-   */
-  public static RecoveryControl recovery(Elections elections) {
-    return (RecoveryControl) elections;
-  }
 }

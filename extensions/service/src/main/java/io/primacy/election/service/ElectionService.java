@@ -18,8 +18,6 @@ import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.internal.DatabaseAffinity;
-import io.primacy.election.service.health.internal.PromotionListener;
-import io.primacy.election.service.health.internal.ReasonListener;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
@@ -281,7 +279,7 @@ public final class ElectionService implements AutoCloseable {
   }
 
   /** Keeps this node from leading while a health check fails. */
-  private final class HealthReaction implements HealthMonitor.Listener, ReasonListener {
+  private final class HealthReaction implements HealthMonitor.Listener {
 
     @Override
     public void unhealthy(NamedCheck check, String reason) {
@@ -289,8 +287,8 @@ public final class ElectionService implements AutoCloseable {
     }
 
     @Override
-    public void stillFails(String check, Set<String> elections, String reason) {
-      updateReason(check, elections, reason);
+    public void stillUnhealthy(NamedCheck check, String reason) {
+      updateReason(check.name(), check.elections(), reason);
     }
 
     @Override
@@ -303,8 +301,7 @@ public final class ElectionService implements AutoCloseable {
    * Lets this node lead only while exactly one database server is writable, and raises its priority
    * if that server is nearby.
    */
-  private final class DatabaseReaction
-      implements DatabaseAffinity.Listener, PromotionListener, ReasonListener {
+  private final class DatabaseReaction implements DatabaseAffinity.Listener {
 
     private final DatabaseConfig config;
 
@@ -318,8 +315,8 @@ public final class ElectionService implements AutoCloseable {
     }
 
     @Override
-    public void stillFails(String check, Set<String> elections, String reason) {
-      updateReason(check, elections, reason);
+    public void stillUnavailable(String reason) {
+      updateReason(DatabaseAffinity.NAME, config.elections(), reason);
     }
 
     @Override

@@ -98,7 +98,7 @@ final class NodeEnding {
   }
 
   private RecoveryControl node() {
-    return Internals.recovery(service.status().elections());
+    return Internals.administration(service.status().elections()).recoveryControl();
   }
 
   private void onCloseDelayed() {

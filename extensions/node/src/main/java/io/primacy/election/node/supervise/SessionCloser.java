@@ -60,7 +60,7 @@ final class SessionCloser implements AutoCloseable {
    */
   static Elections connect(ElectionsConfig clientConfig) {
     Elections opened = Elections.open(clientConfig);
-    Internals.recovery(opened).skipInspections();
+    Internals.administration(opened).recoveryControl().skipInspections();
     return opened;
   }
 

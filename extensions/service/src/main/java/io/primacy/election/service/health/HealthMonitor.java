@@ -4,7 +4,6 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.health.internal.DampedHealth;
 import io.primacy.election.service.health.internal.Prober;
-import io.primacy.election.service.health.internal.ReasonListener;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
@@ -129,10 +128,8 @@ public final class HealthMonitor implements AutoCloseable {
         listener.healthy(named);
       } else if (isUnreported) {
         listener.unhealthy(named, result.detail());
-      } else if (!health.isHealthy()
-          && !result.healthy()
-          && listener instanceof ReasonListener reasons) {
-        reasons.stillFails(named.name(), named.elections(), result.detail());
+      } else if (!health.isHealthy() && !result.healthy()) {
+        listener.stillUnhealthy(named, result.detail());
       }
       isUnreported = false;
     }
@@ -164,6 +161,9 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** Called when this node may not lead the elections that depend on the check. */
     void unhealthy(NamedCheck check, String why);
+
+    /** Called for each further failure of a check that was reported as unhealthy. */
+    default void stillUnhealthy(NamedCheck check, String why) {}
 
     /** Called when this node may lead, as far as this check can tell. */
     void healthy(NamedCheck check);

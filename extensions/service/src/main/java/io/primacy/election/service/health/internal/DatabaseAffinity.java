@@ -91,14 +91,14 @@ public final class DatabaseAffinity implements AutoCloseable {
       } else {
         listener.unavailable(decision.describe(statuses()));
       }
-    } else if (keepsFailing() && listener instanceof ReasonListener reasons) {
-      reasons.stillFails(NAME, config.elections(), decision.describe(statuses()));
+    } else if (keepsFailing()) {
+      listener.stillUnavailable(decision.describe(statuses()));
     }
     if (isRetry || decision.near() != before.near()) {
       listener.moved(decision.near());
     }
-    if (wasKnownNotNear && decision.near() && listener instanceof PromotionListener promotions) {
-      promotions.promotedNearby();
+    if (wasKnownNotNear && decision.near()) {
+      listener.promotedNearby();
     }
     wasKnownNotNear =
         !decision.near() && statuses().stream().noneMatch(ServerStatus::isNearButUnknown);
@@ -178,11 +178,20 @@ public final class DatabaseAffinity implements AutoCloseable {
     /** Called when this node may not lead. */
     void unavailable(String reason);
 
+    /** Called with the latest reason for as long as this node may not lead. */
+    default void stillUnavailable(String reason) {}
+
     /** Called when this node may lead, because one server is writable. */
     void available();
 
     /** Called when it changes whether the writable server is near this node ({@code local}). */
     void moved(boolean local);
+
+    /**
+     * Called when a server near this node becomes the only writable one. Not called for a server
+     * that already had that role when it was first polled.
+     */
+    default void promotedNearby() {}
   }
 
   /**
