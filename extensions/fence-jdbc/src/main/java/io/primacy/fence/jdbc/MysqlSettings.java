@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -17,10 +18,9 @@ import java.util.regex.Pattern;
  */
 final class MysqlSettings {
 
-  private static final String READ_ONLY_ADVICE =
-      "Connect to the primary. The drivers for MySQL and MariaDB do not look for the primary in a list"
-          + " of servers, so use one address that follows it. During maintenance, wait until the server"
-          + " accepts writes again.";
+  // These SQL states tell a replica, which can be promoted, from a setup that stays unsafe.
+  private static final String READ_ONLY = "25006";
+  private static final String UNSUPPORTED = "0A000";
 
   private static final String SETTINGS =
       "show variables where variable_name in ('version', 'read_only', 'wsrep_on',"
@@ -52,13 +52,39 @@ final class MysqlSettings {
   /** Refuses a server on which a former leader could commit after another one has entered. */
   static void requireSafe(Map<String, String> settings, MysqlDurability durability)
       throws SQLException {
-    String reason = unsafeReason(settings, durability);
-    if (!reason.isEmpty()) {
-      throw new SQLFeatureNotSupportedException(
-          "The fence cannot protect this database: " + reason,
-          // The state tells a replica, which can be promoted, from a setup that stays unsafe.
-          reason.endsWith(READ_ONLY_ADVICE) ? "25006" : "0A000");
+    String version = settings.getOrDefault("version", "");
+    if (version.contains("TiDB") || version.contains("Vitess")) {
+      throw refusal(
+          UNSUPPORTED, version + " is neither MySQL nor MariaDB, and locks rows in another way.");
     }
+    if (isOn(settings, "wsrep_on")) {
+      throw refusal(
+          UNSUPPORTED,
+          "in a Galera cluster, other servers can commit writes of a former leader"
+              + " (wsrep_on = ON). Use a database with one writable server, or remove the fence.");
+    }
+    if (settings.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")) {
+      throw refusal(
+          UNSUPPORTED,
+          "in a group with several primaries, other servers can commit writes of a former leader."
+              + " Set group_replication_single_primary_mode = ON, or remove the fence.");
+    }
+    if (isOn(settings, "read_only")) {
+      throw refusal(
+          READ_ONLY,
+          "this server is a replica (read_only = ON). Connect to the primary. The drivers for"
+              + " MySQL and MariaDB do not look for the primary in a list of servers, so use one address"
+              + " that follows it. During maintenance, wait until the server accepts writes again.");
+    }
+    Optional<String> unsynced = durability.unsyncedVariable(settings);
+    if (unsynced.isPresent()) {
+      throw refusal(UNSUPPORTED, notSynced(unsynced.get()));
+    }
+  }
+
+  private static SQLException refusal(String sqlState, String reason) {
+    return new SQLFeatureNotSupportedException(
+        "The fence cannot protect this database: " + reason, sqlState);
   }
 
   /** Rejects a driver that would replay the transaction of a killed connection. */
@@ -70,26 +96,6 @@ final class MysqlSettings {
               + " result of its guard. Remove transactionReplay from the URL or the properties of"
               + " the driver.");
     }
-  }
-
-  /** Returns why the fence is unsafe on a server, or an empty string if it is safe. */
-  static String unsafeReason(Map<String, String> settings, MysqlDurability durability) {
-    String version = settings.getOrDefault("version", "");
-    if (version.contains("TiDB") || version.contains("Vitess")) {
-      return version + " is neither MySQL nor MariaDB, and locks rows in another way.";
-    }
-    if (isOn(settings, "wsrep_on")) {
-      return "in a Galera cluster, other servers can commit writes of a former leader"
-          + " (wsrep_on = ON). Use a database with one writable server, or remove the fence.";
-    }
-    if (settings.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")) {
-      return "in a group with several primaries, other servers can commit writes of a former leader."
-          + " Set group_replication_single_primary_mode = ON, or remove the fence.";
-    }
-    if (isOn(settings, "read_only")) {
-      return "this server is a replica (read_only = ON). " + READ_ONLY_ADVICE;
-    }
-    return durability.unsyncedVariable(settings).map(MysqlSettings::notSynced).orElse("");
   }
 
   private static String notSynced(String setting) {

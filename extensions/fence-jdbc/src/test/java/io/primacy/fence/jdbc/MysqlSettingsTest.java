@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,8 +48,8 @@ class MysqlSettingsTest {
 
   @Test
   void managedStorageExcusesOnlyCommitsThatAreNotSynced() {
-    assertEquals("", MysqlSettings.unsafeReason(with("sync_binlog", "0"), MysqlDurability.MANAGED));
-    String galera = MysqlSettings.unsafeReason(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
+    assertEquals("", danger(with("sync_binlog", "0"), MysqlDurability.MANAGED));
+    String galera = danger(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
     assertThat(galera).contains("Galera");
   }
 
@@ -69,7 +70,19 @@ class MysqlSettingsTest {
   }
 
   private static String danger(Map<String, String> settings) {
-    return MysqlSettings.unsafeReason(settings, MysqlDurability.AUTO);
+    return danger(settings, MysqlDurability.AUTO);
+  }
+
+  private static String danger(Map<String, String> settings, MysqlDurability durability) {
+    try {
+      MysqlSettings.requireSafe(settings, durability);
+      return "";
+    } catch (SQLException e) {
+      assertEquals(
+          settings.getOrDefault("read_only", "OFF").equals("OFF") ? "0A000" : "25006",
+          e.getSQLState());
+      return e.getMessage();
+    }
   }
 
   private static Map<String, String> with(String setting, String value) {

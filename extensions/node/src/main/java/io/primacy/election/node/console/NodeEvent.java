@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param kind the value of {@code event} in JSON
  * @param sentence the text that follows the node's name: "leads ledger with token 3"
  * @param fields the other JSON fields, in the order in which they are printed
+ * @param isRoutine whether the event is harmless although its kind names a failure; not printed
  */
-public record NodeEvent(String kind, String sentence, Map<String, Object> fields) {
+public record NodeEvent(
+    String kind, String sentence, Map<String, Object> fields, boolean isRoutine) {
 
   public NodeEvent {
     sentence = Secrets.redact(sentence);
@@ -32,7 +34,11 @@ public record NodeEvent(String kind, String sentence, Map<String, Object> fields
 
   /** Returns an event without fields. */
   public static NodeEvent of(String kind, String sentence) {
-    return new NodeEvent(kind, sentence, Map.of());
+    return new NodeEvent(kind, sentence, Map.of(), /* isRoutine= */ false);
+  }
+
+  NodeEvent asRoutine() {
+    return new NodeEvent(kind, sentence, fields, /* isRoutine= */ true);
   }
 
   /** Returns a copy of this event with one more field. A field whose value is null is omitted. */
@@ -42,6 +48,6 @@ public record NodeEvent(String kind, String sentence, Map<String, Object> fields
     }
     Map<String, Object> more = new LinkedHashMap<>(fields);
     more.put(name, value);
-    return new NodeEvent(kind, sentence, more);
+    return new NodeEvent(kind, sentence, more, isRoutine);
   }
 }

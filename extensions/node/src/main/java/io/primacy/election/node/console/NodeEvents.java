@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeEvents {
 
   static final String STARTED = "started";
-  private static final String CHECK_PENDING = "waits for the first result of health check";
 
   private NodeEvents() {}
 
@@ -76,17 +75,11 @@ public final class NodeEvents {
 
   /** A health check has no result yet. That keeps this node from leading, as a failure does. */
   public static NodeEvent checkPending(String check, String reason) {
-    return NodeEvent.of("check-failed", CHECK_PENDING + " '" + check + "'")
+    return NodeEvent.of(
+            "check-failed", "waits for the first result of health check '" + check + "'")
+        .asRoutine()
         .with("check", check)
         .with("reason", reason);
-  }
-
-  /**
-   * Returns whether an event came from {@link #checkPending}. Only its text distinguishes it from
-   * {@link #checkFailed}, which has the same kind and fields.
-   */
-  public static boolean isCheckPending(NodeEvent event) {
-    return event.sentence().startsWith(CHECK_PENDING);
   }
 
   /** A health check keeps this node from leading. */

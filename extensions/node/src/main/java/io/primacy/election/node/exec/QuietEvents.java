@@ -2,7 +2,6 @@ package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
-import io.primacy.election.node.console.NodeEvents;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +23,7 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
       case "program-ended", "program-not-run" -> code != 0;
       case "died" -> code != 0 && code != options.conflictCode().orElse(0);
       case "waiting" -> !options.limitsWait(); // Nothing else would explain an endless wait.
-      case "check-failed" -> !NodeEvents.isCheckPending(event);
+      case "check-failed" -> !event.isRoutine();
       case "program-stopping",
           "program-pipeline-aborted",
           "program-secrets-withheld",
