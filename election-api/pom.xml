@@ -25,7 +25,7 @@
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
-        <targetPath>io/primacy/election/internal</targetPath>
+        <targetPath>io/primacy/election/internal/text</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -9,7 +9,9 @@ module io.primacy.election {
   exports io.primacy.election.spi.jdbc;
   // These packages are not API. The exports are unqualified because the stores need them, and a
   // qualified export cannot name a store that is on the class path.
-  exports io.primacy.election.internal;
+  exports io.primacy.election.internal.admin;
+  exports io.primacy.election.internal.stores;
+  exports io.primacy.election.internal.text;
   exports io.primacy.election.spi.jdbc.internal;
 
   uses io.primacy.election.spi.ElectionProvider;

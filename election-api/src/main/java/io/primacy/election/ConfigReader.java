@@ -1,19 +1,19 @@
 package io.primacy.election;
 
 import static io.primacy.election.ConfigSections.PREFIX;
-import static io.primacy.election.internal.GeneralSettings.APPLICATION;
-import static io.primacy.election.internal.GeneralSettings.NAMESPACE;
-import static io.primacy.election.internal.GeneralSettings.NODE;
-import static io.primacy.election.internal.GeneralSettings.PROVIDER;
-import static io.primacy.election.internal.GeneralSettings.SHARED;
+import static io.primacy.election.internal.admin.GeneralSettings.APPLICATION;
+import static io.primacy.election.internal.admin.GeneralSettings.NAMESPACE;
+import static io.primacy.election.internal.admin.GeneralSettings.NODE;
+import static io.primacy.election.internal.admin.GeneralSettings.PROVIDER;
+import static io.primacy.election.internal.admin.GeneralSettings.SHARED;
 
 import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig.OldStore;
-import io.primacy.election.internal.DeclaredKey;
-import io.primacy.election.internal.GeneralSettings;
-import io.primacy.election.internal.Nearest;
-import io.primacy.election.internal.ProviderNames;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.admin.DeclaredKey;
+import io.primacy.election.internal.admin.GeneralSettings;
+import io.primacy.election.internal.text.Nearest;
+import io.primacy.election.internal.admin.ProviderNames;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;

@@ -2,7 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 

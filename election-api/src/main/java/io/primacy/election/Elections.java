@@ -1,6 +1,6 @@
 package io.primacy.election;
 
-import io.primacy.election.internal.Release;
+import io.primacy.election.internal.text.Release;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Registration;

@@ -3,7 +3,7 @@ package io.primacy.election;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException.Problem;
-import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.admin.GeneralSettings;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;

@@ -2,7 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.primacy.election;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.util.regex.Pattern;
 
 /** The naming rule for nodes, elections and namespaces. */

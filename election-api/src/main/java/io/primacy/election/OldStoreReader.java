@@ -1,8 +1,8 @@
 package io.primacy.election;
 
 import io.primacy.election.ElectionsConfig.OldStore;
-import io.primacy.election.internal.GeneralSettings;
-import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.admin.GeneralSettings;
+import io.primacy.election.internal.admin.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;

@@ -2,7 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.ShardHash;
+import io.primacy.election.internal.admin.ShardHash;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;

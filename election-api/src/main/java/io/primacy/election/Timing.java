@@ -3,7 +3,7 @@ package io.primacy.election;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException.Problem;
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,19 +1,19 @@
 package io.primacy.election;
 
 import static io.primacy.election.ConfigSections.PREFIX;
-import static io.primacy.election.internal.GeneralSettings.AUTO;
-import static io.primacy.election.internal.GeneralSettings.CALL_TIMEOUT;
-import static io.primacy.election.internal.GeneralSettings.CLOCK_DRIFT;
-import static io.primacy.election.internal.GeneralSettings.DRAIN_LIMIT;
-import static io.primacy.election.internal.GeneralSettings.LEASE;
-import static io.primacy.election.internal.GeneralSettings.LONGEST_LEASE;
-import static io.primacy.election.internal.GeneralSettings.MARGIN;
-import static io.primacy.election.internal.GeneralSettings.RENEW_EVERY;
-import static io.primacy.election.internal.GeneralSettings.SHORTEST_LEASE;
-import static io.primacy.election.internal.GeneralSettings.STAGGER;
+import static io.primacy.election.internal.admin.GeneralSettings.AUTO;
+import static io.primacy.election.internal.admin.GeneralSettings.CALL_TIMEOUT;
+import static io.primacy.election.internal.admin.GeneralSettings.CLOCK_DRIFT;
+import static io.primacy.election.internal.admin.GeneralSettings.DRAIN_LIMIT;
+import static io.primacy.election.internal.admin.GeneralSettings.LEASE;
+import static io.primacy.election.internal.admin.GeneralSettings.LONGEST_LEASE;
+import static io.primacy.election.internal.admin.GeneralSettings.MARGIN;
+import static io.primacy.election.internal.admin.GeneralSettings.RENEW_EVERY;
+import static io.primacy.election.internal.admin.GeneralSettings.SHORTEST_LEASE;
+import static io.primacy.election.internal.admin.GeneralSettings.STAGGER;
 
 import io.primacy.election.ConfigurationException.Problem;
-import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.admin.GeneralSettings;
 import io.primacy.election.spi.Settings;
 import java.time.Duration;
 import java.util.ArrayList;

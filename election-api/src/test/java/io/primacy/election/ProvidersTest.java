@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.admin.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import java.io.IOException;
 import java.net.URL;

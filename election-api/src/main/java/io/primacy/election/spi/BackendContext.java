@@ -3,7 +3,7 @@ package io.primacy.election.spi;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Names;
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import java.time.Duration;
 
 /**

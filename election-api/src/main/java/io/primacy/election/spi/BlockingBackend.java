@@ -1,7 +1,7 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.internal.Durations;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.admin.Durations;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.stores.ReconnectPause;
 import io.primacy.election.spi.BlockingBackend.RecordConnection;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

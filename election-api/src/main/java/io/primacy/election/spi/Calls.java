@@ -1,6 +1,6 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,9 +1,9 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Nearest;
-import io.primacy.election.internal.Secrets;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Nearest;
+import io.primacy.election.internal.text.Secrets;
+import io.primacy.election.internal.text.ValueChecks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

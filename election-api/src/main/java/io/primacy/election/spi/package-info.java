@@ -33,9 +33,6 @@
  *       io.primacy.election.spi.Environment}, which also has the {@link
  *       io.primacy.election.spi.TimeSource}. You use those three, but never implement them.
  *   <li>{@link io.primacy.election.spi.Watchers} keeps track of watches and notifies them.
- *   <li>{@link io.primacy.election.spi.ReconnectPause} computes the backoff between connection
- *       attempts.
- *   <li>{@link io.primacy.election.spi.ServerList} validates a list of {@code host:port} addresses.
  * </ul>
  *
  * <h2>What most stores can ignore</h2>

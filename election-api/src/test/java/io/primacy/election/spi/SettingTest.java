@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.stores.ServerList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,7 +1,7 @@
 package io.primacy.election.atomix;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;

@@ -6,7 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import io.primacy.election.internal.OwnCertificate;
+import io.primacy.election.internal.stores.OwnCertificate;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.primacy.election.atomix;
 
-import io.primacy.election.internal.DaemonThreads;
-import io.primacy.election.internal.OwnCertificate;
+import io.primacy.election.internal.stores.DaemonThreads;
+import io.primacy.election.internal.stores.OwnCertificate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

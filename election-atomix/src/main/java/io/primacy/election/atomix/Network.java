@@ -9,7 +9,7 @@ import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.atomix.utils.net.Address;
 import io.netty.util.NetUtil;
-import io.primacy.election.internal.StoppedVoters;
+import io.primacy.election.internal.stores.StoppedVoters;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.embedded.VoterAddress;

@@ -1,7 +1,7 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.internal.DaemonThreads;
-import io.primacy.election.internal.DevelopmentVoters;
+import io.primacy.election.internal.stores.DaemonThreads;
+import io.primacy.election.internal.stores.DevelopmentVoters;
 import io.primacy.election.raft.AddressConflict.Answer;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.TimeSource;

@@ -1,7 +1,7 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.internal.DaemonThreads;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.DaemonThreads;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.Wire.Frame;

@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;

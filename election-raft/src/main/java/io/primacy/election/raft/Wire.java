@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

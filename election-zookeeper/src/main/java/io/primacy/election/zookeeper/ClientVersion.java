@@ -5,7 +5,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.resolver.DefaultAddressResolverGroup;
-import io.primacy.election.internal.Library;
+import io.primacy.election.internal.stores.Library;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.TimeSource;
 import java.lang.System.Logger;

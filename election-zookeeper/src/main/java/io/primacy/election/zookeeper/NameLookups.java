@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;

@@ -2,7 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.StoreWarning;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;

@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.internal.stores.ReconnectPause;
 import java.time.Duration;
 
 /**

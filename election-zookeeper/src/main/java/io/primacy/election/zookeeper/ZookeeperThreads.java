@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import java.util.concurrent.CountDownLatch;
 
 /** Checks that ZooKeeper's client can create its threads. */

@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import static io.primacy.election.internal.StoreWarning.unsafe;
+import static io.primacy.election.internal.stores.StoreWarning.unsafe;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.get;
 import static io.primacy.election.zookeeper.Nodes.read;

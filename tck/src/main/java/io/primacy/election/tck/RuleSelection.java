@@ -2,7 +2,7 @@ package io.primacy.election.tck;
 
 import static java.util.stream.Collectors.joining;
 
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.tck.internal.report.TckReport;
 import java.util.List;
 import java.util.Locale;

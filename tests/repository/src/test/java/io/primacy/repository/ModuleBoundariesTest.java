@@ -29,7 +29,7 @@ class ModuleBoundariesTest {
   private static final String OURS = "io.primacy..";
   private static final String API = "io.primacy.election";
   private static final String SPI = "io.primacy.election.spi..";
-  private static final String HELPERS = "io.primacy.election.internal";
+  private static final String HELPERS = "io.primacy.election.internal..";
   private static final String CORE = "io.primacy.election.core..";
 
   private static final String TCK = "io.primacy.election.tck..";
@@ -202,7 +202,7 @@ class ModuleBoundariesTest {
   void theHelpersAreExportedToTheClassPathToo() {
     assertThat(Path.of("../../election-api/src/main/java/module-info.java"))
         .content()
-        .contains("exports io.primacy.election.internal;");
+        .contains("exports io.primacy.election.internal.admin;", "exports io.primacy.election.internal.stores;", "exports io.primacy.election.internal.text;");
   }
 
   @Test

@@ -42,7 +42,7 @@ class AuditPageTest {
           "core.safety.",
           "core.session.",
           "core.store.",
-          "internal.",
+          "internal.admin.", "internal.stores.", "internal.text.",
           "spi.");
 
   @Test

@@ -3,8 +3,8 @@ package io.primacy.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Directives.Directive;
-import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.admin.ManagedElection;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;

@@ -7,8 +7,8 @@ import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.admin.WorkFailure;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.StoreFailures;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;

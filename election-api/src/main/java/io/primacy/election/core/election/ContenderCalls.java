@@ -2,8 +2,8 @@ package io.primacy.election.core.election;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Serial;
-import io.primacy.election.internal.FailureText;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.FailureText;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.threads.Threads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.core.safety.Lease;
-import io.primacy.election.internal.WorkReports;
+import io.primacy.election.internal.admin.WorkReports;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

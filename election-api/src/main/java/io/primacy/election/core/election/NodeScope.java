@@ -6,7 +6,7 @@ import io.primacy.election.SessionView;
 import io.primacy.election.core.session.Peers;
 import io.primacy.election.core.session.RefusedWrites;
 import io.primacy.election.core.session.Session;
-import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.internal.admin.UnappliedSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

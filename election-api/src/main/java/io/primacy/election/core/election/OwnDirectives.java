@@ -3,7 +3,7 @@ package io.primacy.election.core.election;
 import io.primacy.election.Actor;
 import io.primacy.election.Directives;
 import io.primacy.election.Directives.Directive;
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;

@@ -14,7 +14,7 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.time.Instant;

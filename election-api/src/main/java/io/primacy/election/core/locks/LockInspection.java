@@ -5,7 +5,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
 import io.primacy.election.core.locks.LockRecord.Claim;
-import io.primacy.election.internal.Liveness;
+import io.primacy.election.internal.admin.Liveness;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.ArrayList;
 import java.util.List;

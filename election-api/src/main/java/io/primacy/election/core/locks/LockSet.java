@@ -3,7 +3,7 @@ package io.primacy.election.core.locks;
 import io.primacy.election.ElectionException;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.primacy.election.core.locks;
 
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
-import io.primacy.election.internal.Durations;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.admin.Durations;
+import io.primacy.election.internal.text.Excerpt;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

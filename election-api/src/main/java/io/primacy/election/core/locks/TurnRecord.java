@@ -4,7 +4,7 @@ import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.LineReader;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 
 /**

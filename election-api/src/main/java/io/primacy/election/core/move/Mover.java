@@ -13,7 +13,7 @@ import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.store.StoreFailures;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -2,7 +2,7 @@ package io.primacy.election.core.move;
 
 import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;

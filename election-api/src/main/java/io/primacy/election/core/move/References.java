@@ -6,7 +6,7 @@ import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.shards.GroupInspection;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package io.primacy.election.core.move;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.List;

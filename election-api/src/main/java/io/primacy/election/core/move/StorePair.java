@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.concurrent.CompletableFuture;

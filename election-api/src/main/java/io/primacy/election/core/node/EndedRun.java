@@ -6,7 +6,7 @@ import io.primacy.election.Names;
 import io.primacy.election.core.admin.DeadSessionClosing;
 import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.store.CoreContext;
-import io.primacy.election.internal.ShortFile;
+import io.primacy.election.internal.stores.ShortFile;
 import io.primacy.election.spi.embedded.DataDirectory;
 import io.primacy.election.threads.ThreadNames;
 import io.primacy.election.threads.Threads;

@@ -7,7 +7,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.HandoverOutcome;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;

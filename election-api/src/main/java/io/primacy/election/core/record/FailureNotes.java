@@ -2,7 +2,7 @@ package io.primacy.election.core.record;
 
 import io.primacy.election.Actor;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
-import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.internal.admin.WorkFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

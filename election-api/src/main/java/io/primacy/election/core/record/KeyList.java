@@ -2,7 +2,7 @@ package io.primacy.election.core.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collection;

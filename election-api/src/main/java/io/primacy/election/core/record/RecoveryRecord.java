@@ -1,7 +1,7 @@
 package io.primacy.election.core.record;
 
 import io.primacy.election.LastRecovery;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 
 /**

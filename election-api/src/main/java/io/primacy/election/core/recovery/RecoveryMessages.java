@@ -3,7 +3,7 @@ package io.primacy.election.core.recovery;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.recovery.RecoveryRules.Decision;
 import io.primacy.election.core.store.RecoveryState;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.stream.Collectors;

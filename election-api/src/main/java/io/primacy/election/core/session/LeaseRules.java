@@ -2,7 +2,7 @@ package io.primacy.election.core.session;
 
 import io.primacy.election.Interruptions;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

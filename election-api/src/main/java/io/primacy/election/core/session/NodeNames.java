@@ -6,7 +6,7 @@ import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.store.CoreContext;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger.Level;

@@ -8,7 +8,7 @@ import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;

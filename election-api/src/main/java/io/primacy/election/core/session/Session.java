@@ -19,7 +19,7 @@ import io.primacy.election.core.store.Attempt;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.WritePurpose;

@@ -5,7 +5,7 @@ import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.comparingLong;
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.ShardHash;
+import io.primacy.election.internal.admin.ShardHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -6,7 +6,7 @@ import io.primacy.election.ShardGroup;
 import io.primacy.election.core.shards.Assignment.Place;
 import io.primacy.election.core.shards.GroupContext.PlanListener;
 import io.primacy.election.core.shards.GroupContext.PlanRecord;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;

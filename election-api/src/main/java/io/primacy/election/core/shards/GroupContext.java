@@ -4,7 +4,7 @@ import io.primacy.election.Contender;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.WorkReports;
+import io.primacy.election.internal.admin.WorkReports;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.Operations;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.core.shards.Assignment.Place;
-import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.admin.ShardPlan;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collection;

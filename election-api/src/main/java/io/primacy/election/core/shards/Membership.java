@@ -8,7 +8,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.ShardGroup;
-import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.internal.admin.ShardMembers;
 import io.primacy.election.spi.Registration;
 import java.util.HashMap;
 import java.util.List;

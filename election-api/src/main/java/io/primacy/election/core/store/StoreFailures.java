@@ -1,8 +1,8 @@
 package io.primacy.election.core.store;
 
-import io.primacy.election.internal.Advice;
-import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.text.Advice;
+import io.primacy.election.internal.stores.RecordKinds;
+import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;

@@ -1,7 +1,7 @@
 package io.primacy.election.spi.embedded;
 
 import io.primacy.election.Names;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.util.regex.Pattern;
 
 /**

@@ -1,6 +1,6 @@
 package io.primacy.election.spi.jdbc;
 
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.primacy.election.spi.BlockingBackend;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.ServerList;
+import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.StoreRecovery;

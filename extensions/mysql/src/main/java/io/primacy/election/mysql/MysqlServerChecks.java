@@ -1,6 +1,6 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.internal.Loopback;
+import io.primacy.election.internal.stores.Loopback;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.MysqlDurability;

@@ -1,6 +1,6 @@
 package io.primacy.election.node;
 
-import io.primacy.election.internal.Release;
+import io.primacy.election.internal.text.Release;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeThreads;

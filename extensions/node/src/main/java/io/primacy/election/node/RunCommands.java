@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.internal.Advice;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Release;
+import io.primacy.election.internal.text.Advice;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Release;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;

@@ -2,7 +2,7 @@ package io.primacy.election.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.node.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.primacy.election.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;

@@ -3,7 +3,7 @@ package io.primacy.election.node;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.Release;
+import io.primacy.election.internal.text.Release;
 import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;

@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.jdbc.internal.Backoff;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;

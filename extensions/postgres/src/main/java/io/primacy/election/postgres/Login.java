@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.internal.Loopback;
-import io.primacy.election.internal.ShortFile;
+import io.primacy.election.internal.stores.Loopback;
+import io.primacy.election.internal.stores.ShortFile;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.io.IOException;

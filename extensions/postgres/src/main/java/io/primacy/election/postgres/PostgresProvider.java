@@ -2,8 +2,8 @@ package io.primacy.election.postgres;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.DriverLog;
-import io.primacy.election.internal.Library;
+import io.primacy.election.internal.stores.DriverLog;
+import io.primacy.election.internal.stores.Library;
 import io.primacy.election.jdbc.internal.LoginSettings;
 import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.postgres.StorageRules.Durability;
@@ -11,7 +11,7 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.ServerList;
+import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.StoreRecovery;

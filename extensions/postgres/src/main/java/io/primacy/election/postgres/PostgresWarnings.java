@@ -1,6 +1,6 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.StoreWarning;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.primacy.election.postgres;
 
 import static java.util.stream.Collectors.joining;
 
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.StoreWarning;
 import io.primacy.election.jdbc.internal.Dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Elections;
-import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.text.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;

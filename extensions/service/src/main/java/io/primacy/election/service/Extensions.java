@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Contender;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

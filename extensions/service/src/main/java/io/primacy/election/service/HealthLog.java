@@ -1,6 +1,6 @@
 package io.primacy.election.service;
 
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Problems;
 import java.util.List;

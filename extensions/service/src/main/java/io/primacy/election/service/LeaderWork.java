@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.WorkReports;
+import io.primacy.election.internal.admin.WorkReports;
 
 /**
  * What a {@link Lifecycle} starts and stops with the leadership: either a list of components or the

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.primacy.election.service.internal.config.Source.isIn;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.admin.ProviderNames;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.internal.config.CandidacyReader;

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.Liveness;
+import io.primacy.election.internal.admin.Liveness;
 
 /**
  * Whether a node is still alive in the session that an election record refers to, as far as other

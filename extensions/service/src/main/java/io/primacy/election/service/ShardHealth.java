@@ -1,8 +1,8 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Elections;
-import io.primacy.election.internal.Administration;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Administration;
+import io.primacy.election.internal.admin.Internals;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

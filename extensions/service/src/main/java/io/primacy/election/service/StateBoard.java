@@ -1,8 +1,8 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Advice;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.Advice;
+import io.primacy.election.internal.text.LogWriter;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.StoppedVoters;
+import io.primacy.election.internal.stores.StoppedVoters;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;

@@ -23,7 +23,7 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Calls;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.internal.stores.ReconnectPause;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

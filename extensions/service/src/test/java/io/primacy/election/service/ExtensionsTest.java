@@ -3,7 +3,7 @@ package io.primacy.election.service;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;

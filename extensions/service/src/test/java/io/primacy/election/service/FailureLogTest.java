@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.testing.LogCapture;

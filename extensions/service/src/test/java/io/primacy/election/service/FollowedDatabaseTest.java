@@ -9,7 +9,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.election.service.health.Schedule;

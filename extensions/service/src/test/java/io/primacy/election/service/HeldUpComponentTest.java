@@ -9,7 +9,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.health.HealthCheck.Result;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;

@@ -3,7 +3,7 @@ package io.primacy.election.service;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;

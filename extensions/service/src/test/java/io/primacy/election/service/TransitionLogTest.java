@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.util.concurrent.ScheduledExecutorService;

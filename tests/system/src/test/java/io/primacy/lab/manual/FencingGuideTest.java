@@ -8,7 +8,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import io.primacy.election.service.ElectionService;

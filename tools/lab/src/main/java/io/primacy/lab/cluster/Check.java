@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.tck.internal.history.Bounds;
 import io.primacy.election.tck.internal.history.Event;
 import io.primacy.election.tck.internal.history.Event.Kind;

@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Nearest;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.primacy.lab.demo;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Ledger;

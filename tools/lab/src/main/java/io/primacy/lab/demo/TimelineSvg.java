@@ -1,6 +1,6 @@
 package io.primacy.lab.demo;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.cluster.Timeline.Accepted;

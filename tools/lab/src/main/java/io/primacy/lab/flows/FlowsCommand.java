@@ -2,7 +2,7 @@ package io.primacy.lab.flows;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;

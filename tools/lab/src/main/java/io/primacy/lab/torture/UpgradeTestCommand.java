@@ -3,7 +3,7 @@ package io.primacy.lab.torture;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Timing;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.internal.history.Event.Kind;

@@ -1,6 +1,6 @@
 package io.primacy.election.jdbc.internal;
 
-import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.internal.stores.ReconnectPause;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

@@ -1,7 +1,7 @@
 package io.primacy.election.jdbc.internal;
 
-import io.primacy.election.internal.JvmProxy;
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.JvmProxy;
+import io.primacy.election.internal.stores.StoreWarning;
 import io.primacy.election.jdbc.internal.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;

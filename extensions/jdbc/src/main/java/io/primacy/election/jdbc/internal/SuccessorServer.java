@@ -1,6 +1,6 @@
 package io.primacy.election.jdbc.internal;
 
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.jdbc.internal.RecoverySql.Row;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import java.sql.SQLException;

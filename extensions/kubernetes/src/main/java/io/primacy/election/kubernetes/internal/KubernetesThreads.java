@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.Registration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedTransferQueue;

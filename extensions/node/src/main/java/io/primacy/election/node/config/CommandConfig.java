@@ -3,7 +3,7 @@ package io.primacy.election.node.config;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.JvmProxy;
+import io.primacy.election.internal.stores.JvmProxy;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.election.service.internal.config.MisplacedKeys;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Source;

@@ -1,6 +1,6 @@
 package io.primacy.election.node.config;
 
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;

@@ -13,7 +13,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.ConfigLimits;
+import io.primacy.election.internal.text.ConfigLimits;
 import io.primacy.election.service.internal.config.Origin;
 import io.primacy.election.service.internal.config.Problems;
 import io.primacy.election.service.internal.config.Source;

@@ -3,8 +3,8 @@ package io.primacy.election.node.config;
 import static io.primacy.election.node.config.ConfigFile.refused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.primacy.election.internal.ConfigLimits;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.ConfigLimits;
+import io.primacy.election.internal.text.Excerpt;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

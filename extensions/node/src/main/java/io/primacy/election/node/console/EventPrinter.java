@@ -1,6 +1,6 @@
 package io.primacy.election.node.console;
 
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.primacy.election.node.console;
 
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.text.Secrets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

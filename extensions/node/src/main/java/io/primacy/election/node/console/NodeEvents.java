@@ -1,7 +1,7 @@
 package io.primacy.election.node.console;
 
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

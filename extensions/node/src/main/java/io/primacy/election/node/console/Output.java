@@ -2,7 +2,7 @@ package io.primacy.election.node.console;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.DamagedRecordException;
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.spi.BackendException;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -6,7 +6,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.NodeView;
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.internal.ElectionSnapshot;

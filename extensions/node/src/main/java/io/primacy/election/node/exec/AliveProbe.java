@@ -1,6 +1,6 @@
 package io.primacy.election.node.exec;
 
-import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.text.FailureText;
 import io.primacy.election.service.health.HealthCheck.Result;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.internal.Prober;

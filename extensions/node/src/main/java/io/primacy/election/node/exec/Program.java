@@ -3,8 +3,8 @@ package io.primacy.election.node.exec;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.Subprocess;
+import io.primacy.election.internal.text.LogWriter;
+import io.primacy.election.internal.stores.Subprocess;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;

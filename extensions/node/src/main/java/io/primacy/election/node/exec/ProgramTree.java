@@ -2,7 +2,7 @@ package io.primacy.election.node.exec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.primacy.election.internal.Subprocess;
+import io.primacy.election.internal.stores.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

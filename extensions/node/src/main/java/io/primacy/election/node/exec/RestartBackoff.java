@@ -2,7 +2,7 @@ package io.primacy.election.node.exec;
 
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.admin.ManagedElection;
 import io.primacy.election.service.health.HealthCheck;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.primacy.election.node.http;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.node.config.HttpConfig;
 import java.io.IOException;
 import java.lang.System.Logger;

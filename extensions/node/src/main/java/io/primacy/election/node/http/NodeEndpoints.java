@@ -1,6 +1,6 @@
 package io.primacy.election.node.http;
 
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.Json;

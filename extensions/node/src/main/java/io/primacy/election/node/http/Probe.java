@@ -1,7 +1,7 @@
 package io.primacy.election.node.http;
 
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.text.FailureText;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.health.HealthCheck;

@@ -5,7 +5,7 @@ import static io.primacy.election.node.console.CommandException.requireValid;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.admin.ShardPlan;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.service.internal.SnapshotReader;

@@ -3,7 +3,7 @@ package io.primacy.election.node.operate;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Actor;
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.Json;

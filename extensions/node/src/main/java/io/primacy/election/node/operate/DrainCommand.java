@@ -7,7 +7,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.internal.admin.WorkFailure;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.service.internal.ClusterSnapshot;

@@ -7,7 +7,7 @@ import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;

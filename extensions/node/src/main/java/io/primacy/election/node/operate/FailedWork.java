@@ -1,9 +1,9 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView.Candidate;
-import io.primacy.election.internal.ElectionDetails.CoolDown;
-import io.primacy.election.internal.WorkFailure;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.ElectionDetails.CoolDown;
+import io.primacy.election.internal.admin.WorkFailure;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.StoredTime;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.StoreWarning;
 import io.primacy.election.node.console.Table;
 import java.util.Locale;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.LastRecovery;
-import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;

@@ -3,7 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.LockSetView;
 import io.primacy.election.LockSetView.Claim;
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.service.SessionState;

@@ -1,7 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.LockSetView;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.internal.text.VoterTexts;
 import java.util.List;
 import java.util.regex.Pattern;
 

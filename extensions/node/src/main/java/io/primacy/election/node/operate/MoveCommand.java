@@ -5,7 +5,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.FencingToken;
 import io.primacy.election.StoreMove;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;

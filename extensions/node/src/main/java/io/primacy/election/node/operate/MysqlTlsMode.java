@@ -1,6 +1,6 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.Loopback;
+import io.primacy.election.internal.stores.Loopback;
 import java.util.regex.Pattern;
 
 /**

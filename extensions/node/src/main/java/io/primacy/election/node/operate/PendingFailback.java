@@ -2,9 +2,9 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
-import io.primacy.election.internal.ElectionDetails.LeadersFailback;
-import io.primacy.election.internal.WorkFailure;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.ElectionDetails.LeadersFailback;
+import io.primacy.election.internal.admin.WorkFailure;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.util.Optional;

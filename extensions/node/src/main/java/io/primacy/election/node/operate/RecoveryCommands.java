@@ -5,7 +5,7 @@ import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;

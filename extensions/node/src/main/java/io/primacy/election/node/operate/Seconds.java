@@ -1,6 +1,6 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.spi.Setting;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
-import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.internal.admin.ShardMembers;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.ShardGroupSnapshot;

@@ -4,7 +4,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
-import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.internal.admin.ShardMembers;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.ShardGroupSnapshot;

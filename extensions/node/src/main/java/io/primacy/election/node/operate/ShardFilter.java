@@ -2,9 +2,9 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.Administration;
-import io.primacy.election.internal.Liveness;
-import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.admin.Administration;
+import io.primacy.election.internal.admin.Liveness;
+import io.primacy.election.internal.admin.ShardPlan;
 import io.primacy.election.service.internal.SnapshotReader;
 import java.util.Collection;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.Names;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.config.NodeConfig;

@@ -5,7 +5,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.Succession;

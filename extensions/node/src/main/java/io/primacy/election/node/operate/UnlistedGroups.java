@@ -1,7 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
-import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.admin.ShardPlan;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.StoreMove.Phase;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.internal.text.VoterTexts;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.util.ArrayList;

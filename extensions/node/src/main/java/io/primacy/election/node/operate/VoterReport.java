@@ -5,7 +5,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.internal.text.VoterTexts;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.StoreProbe;

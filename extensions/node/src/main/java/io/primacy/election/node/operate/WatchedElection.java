@@ -3,7 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.FencingToken;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.console.Table;

@@ -2,8 +2,8 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.FencingToken;
-import io.primacy.election.internal.WorkFailure;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.WorkFailure;
+import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.service.internal.ElectionSnapshot;

@@ -1,7 +1,7 @@
 package io.primacy.election.node.run;
 
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.ShortFile;
+import io.primacy.election.internal.stores.ShortFile;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;

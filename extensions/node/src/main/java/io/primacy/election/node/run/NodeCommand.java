@@ -3,7 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.NodeView;
-import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.service.Succession;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.RecoveryControl;
+import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.admin.RecoveryControl;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvents;

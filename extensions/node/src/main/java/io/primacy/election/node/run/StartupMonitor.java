@@ -2,7 +2,7 @@ package io.primacy.election.node.run;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvents;

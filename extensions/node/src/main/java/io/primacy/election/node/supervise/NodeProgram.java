@@ -1,6 +1,6 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.internal.Subprocess;
+import io.primacy.election.internal.stores.Subprocess;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.SupervisorConnection;

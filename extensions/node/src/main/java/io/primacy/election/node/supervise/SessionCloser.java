@@ -3,7 +3,7 @@ package io.primacy.election.node.supervise;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.node.console.EventSink;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,7 +1,7 @@
 package io.primacy.election.node.supervise;
 
 import io.primacy.election.ReapOutcome;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.NodeEvent;
 import java.util.List;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionProvider;
 import java.time.Duration;
 import java.util.ArrayList;

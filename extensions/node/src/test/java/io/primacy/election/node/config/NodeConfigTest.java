@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

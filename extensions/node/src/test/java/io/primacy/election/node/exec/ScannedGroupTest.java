@@ -3,7 +3,7 @@ package io.primacy.election.node.exec;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.Subprocess;
+import io.primacy.election.internal.stores.Subprocess;
 import io.primacy.testing.Fields;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.OwnThread;

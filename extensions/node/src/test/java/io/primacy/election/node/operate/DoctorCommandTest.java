@@ -17,7 +17,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.StoreWarning;
+import io.primacy.election.internal.stores.StoreWarning;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.tck.sim.SimulatedStore;

@@ -10,7 +10,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;

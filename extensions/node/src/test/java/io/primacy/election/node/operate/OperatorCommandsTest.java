@@ -14,7 +14,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.config.NodeConfig;

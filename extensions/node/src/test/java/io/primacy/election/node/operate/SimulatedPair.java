@@ -12,7 +12,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.SnapshotReader;

@@ -22,7 +22,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.ShardGroupView.Kind;
 import io.primacy.election.ShardGroupView.Problem;
-import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;

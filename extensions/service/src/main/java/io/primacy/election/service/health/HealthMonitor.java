@@ -1,7 +1,7 @@
 package io.primacy.election.service.health;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.text.FailureText;
 import io.primacy.election.service.health.internal.DampedHealth;
 import io.primacy.election.service.health.internal.Prober;
 import io.primacy.election.service.internal.ElectionSnapshot;

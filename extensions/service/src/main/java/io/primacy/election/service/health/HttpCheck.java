@@ -1,7 +1,7 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.Durations;
-import io.primacy.election.internal.JvmProxy;
+import io.primacy.election.internal.admin.Durations;
+import io.primacy.election.internal.stores.JvmProxy;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.io.InputStream;

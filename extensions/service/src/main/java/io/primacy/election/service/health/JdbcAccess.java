@@ -1,8 +1,8 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.DriverLog;
-import io.primacy.election.internal.Durations;
-import io.primacy.election.internal.Secrets;
+import io.primacy.election.internal.stores.DriverLog;
+import io.primacy.election.internal.admin.Durations;
+import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.sql.Connection;

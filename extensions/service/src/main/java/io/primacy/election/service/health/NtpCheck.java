@@ -1,6 +1,6 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.Durations;
+import io.primacy.election.internal.admin.Durations;
 import io.primacy.election.service.health.internal.FailureReason;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;

@@ -1,6 +1,6 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.Subprocess;
+import io.primacy.election.internal.stores.Subprocess;
 import io.primacy.election.service.health.internal.ProcessTree;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;

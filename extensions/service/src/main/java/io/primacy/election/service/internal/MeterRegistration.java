@@ -1,7 +1,7 @@
 package io.primacy.election.service.internal;
 
 import io.primacy.election.Elections;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.spi.Registration;
 import java.util.function.Function;
 

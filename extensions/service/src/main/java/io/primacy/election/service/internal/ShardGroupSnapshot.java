@@ -2,8 +2,8 @@ package io.primacy.election.service.internal;
 
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
-import io.primacy.election.internal.ShardMembers;
-import io.primacy.election.internal.WorkState;
+import io.primacy.election.internal.admin.ShardMembers;
+import io.primacy.election.internal.admin.WorkState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.primacy.election.Shards;
-import io.primacy.election.internal.ShardFailures;
+import io.primacy.election.internal.admin.ShardFailures;
 
 /**
  * Registers four meters for a shard group, whatever the number of its shards. The alerts for shards

@@ -11,7 +11,7 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.internal.VoterMonitor;
+import io.primacy.election.internal.admin.VoterMonitor;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.annotations;
 
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.StartupException;

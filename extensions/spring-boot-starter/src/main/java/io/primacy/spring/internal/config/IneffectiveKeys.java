@@ -1,8 +1,8 @@
 package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.service.internal.config.MisplacedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.primacy.spring.internal.config;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Names;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.spring.internal.StartupException;
 import java.util.List;
 import java.util.Map;

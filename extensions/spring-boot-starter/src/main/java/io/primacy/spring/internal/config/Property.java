@@ -2,7 +2,7 @@ package io.primacy.spring.internal.config;
 
 import static java.util.function.Predicate.not;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

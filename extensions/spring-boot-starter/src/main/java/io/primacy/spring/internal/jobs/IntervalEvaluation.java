@@ -4,7 +4,7 @@ import static io.primacy.spring.internal.jobs.JobRules.time;
 
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.spring.internal.jobs.JobRules.Decision;
 import io.primacy.spring.internal.jobs.JobRules.Moment;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;

@@ -11,7 +11,7 @@ import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.LowMemory;
+import io.primacy.election.internal.admin.LowMemory;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import io.primacy.election.service.NodeExtension;

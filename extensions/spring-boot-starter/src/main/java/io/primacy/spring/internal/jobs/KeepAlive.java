@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.jobs;
 
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import java.time.Instant;
 import org.springframework.scheduling.TaskScheduler;
 

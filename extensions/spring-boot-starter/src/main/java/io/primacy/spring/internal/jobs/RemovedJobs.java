@@ -4,7 +4,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

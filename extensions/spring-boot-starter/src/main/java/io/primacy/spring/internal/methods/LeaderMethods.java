@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.methods.LeadershipStage.Source;

@@ -1,8 +1,8 @@
 package io.primacy.spring.internal.methods;
 
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.LogWriter;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.methods;
 
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -3,7 +3,7 @@ package io.primacy.spring.internal.tx;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.election.Elections;
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.FencedConnection;

@@ -4,7 +4,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.internal.DaemonThreads;
+import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.fence.jdbc.StaleTokenException;
 import io.primacy.spring.internal.LoggedRefusals;

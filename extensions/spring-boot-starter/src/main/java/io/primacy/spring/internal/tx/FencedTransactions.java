@@ -7,7 +7,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;

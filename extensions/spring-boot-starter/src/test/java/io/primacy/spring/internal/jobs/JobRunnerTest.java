@@ -16,7 +16,7 @@ import io.primacy.election.LastRecovery;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.core.record.RecoveryRecord;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;

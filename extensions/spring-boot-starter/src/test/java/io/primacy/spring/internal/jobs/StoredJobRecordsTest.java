@@ -11,7 +11,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -8,7 +8,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.postgres.PostgresServer;

@@ -3,7 +3,7 @@ package io.primacy.spring.internal.methods;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.spring.internal.methods.JobCall.Outcome;
 import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import io.primacy.spring.internal.methods.RunningWork.Call;

@@ -1,6 +1,6 @@
 package io.primacy.election.tck.internal.timing;
 
-import io.primacy.election.internal.Plural;
+import io.primacy.election.internal.text.Plural;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Locale;

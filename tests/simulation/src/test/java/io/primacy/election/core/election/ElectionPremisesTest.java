@@ -23,7 +23,7 @@ import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.Self;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
 import io.primacy.election.tck.sim.TestProvider;

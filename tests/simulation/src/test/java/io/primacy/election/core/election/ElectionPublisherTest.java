@@ -10,7 +10,7 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;

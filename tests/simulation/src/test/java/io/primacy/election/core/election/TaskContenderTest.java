@@ -8,7 +8,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Lease.Moment;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;

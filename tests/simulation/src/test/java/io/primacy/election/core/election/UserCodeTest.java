@@ -14,7 +14,7 @@ import io.primacy.election.core.loop.Serial;
 import io.primacy.election.core.node.Callbacks;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Lease.Moment;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.tck.sim.ManualLoop;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.node.SimulatedNode.SimulatedContender;
-import io.primacy.election.internal.Internals;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.admin.ManagedElection;
 
 /**
  * Work that goes on after it was asked to stop, for a while or for ever. A simulated callback

@@ -8,7 +8,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.safety.LockSafety;
 import io.primacy.election.core.safety.Safety;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionProvider;

@@ -11,7 +11,7 @@ import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.core.safety.Safety;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -9,7 +9,7 @@ import io.primacy.election.SessionView;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.Timing;
 import io.primacy.election.core.election.OtherApplications;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.TestProvider;
 import io.primacy.testing.LogCapture;

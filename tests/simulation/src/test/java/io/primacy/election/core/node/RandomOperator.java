@@ -4,7 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Directives.Directive.Kind;
 import io.primacy.election.Operations;
-import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;

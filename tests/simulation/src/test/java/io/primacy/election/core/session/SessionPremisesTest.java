@@ -22,7 +22,7 @@ import io.primacy.election.core.session.SessionRules.Finding;
 import io.primacy.election.core.session.SessionRules.OpenSession;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;

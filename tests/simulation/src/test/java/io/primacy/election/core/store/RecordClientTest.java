@@ -11,7 +11,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.safety.Safety;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

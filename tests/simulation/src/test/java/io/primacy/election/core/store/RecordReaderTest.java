@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.election.core.safety.Safety;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.internal.HintedRead;
+import io.primacy.election.internal.stores.HintedRead;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;

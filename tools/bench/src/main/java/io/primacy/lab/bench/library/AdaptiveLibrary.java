@@ -5,7 +5,7 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.core.record.InterruptionHistory;
 import io.primacy.election.core.record.InterruptionHistory.Week;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;

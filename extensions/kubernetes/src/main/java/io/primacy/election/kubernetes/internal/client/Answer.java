@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.client;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.config.Access;
 import io.primacy.election.spi.BackendException;

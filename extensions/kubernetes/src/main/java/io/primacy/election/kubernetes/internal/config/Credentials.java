@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.config;
 
-import io.primacy.election.internal.ShortFile;
+import io.primacy.election.internal.stores.ShortFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

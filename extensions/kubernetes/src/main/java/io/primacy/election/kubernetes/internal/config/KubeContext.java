@@ -3,7 +3,7 @@ package io.primacy.election.kubernetes.internal.config;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.primacy.election.internal.ShortFile;
+import io.primacy.election.internal.stores.ShortFile;
 import io.primacy.election.kubernetes.internal.IpAddress;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.spi.BackendException;

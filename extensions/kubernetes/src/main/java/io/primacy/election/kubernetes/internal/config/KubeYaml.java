@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.config;
 
-import io.primacy.election.internal.ConfigLimits;
+import io.primacy.election.internal.text.ConfigLimits;
 import io.primacy.election.kubernetes.internal.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.primacy.election.kubernetes.internal.config;
 
-import io.primacy.election.internal.ConfigLimits;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.ConfigLimits;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.spi.BackendException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.config;
 
-import io.primacy.election.internal.JvmProxy;
+import io.primacy.election.internal.stores.JvmProxy;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;

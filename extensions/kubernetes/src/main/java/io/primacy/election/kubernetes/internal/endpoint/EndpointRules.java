@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.endpoint;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.kubernetes.internal.leases.RecordText.Session;
 import io.primacy.election.kubernetes.internal.leases.RecordText.Term;

@@ -3,7 +3,7 @@ package io.primacy.election.kubernetes.internal.endpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.kubernetes.internal.client.Answer;
 import io.primacy.election.kubernetes.internal.client.ApiServer;
 import io.primacy.election.kubernetes.internal.config.KubernetesSettings;

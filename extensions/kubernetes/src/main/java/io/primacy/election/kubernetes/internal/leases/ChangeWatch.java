@@ -6,7 +6,7 @@ import io.primacy.election.kubernetes.internal.client.Answer;
 import io.primacy.election.kubernetes.internal.client.ApiServer;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.internal.stores.ReconnectPause;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.Watchers;
 import java.lang.System.Logger;

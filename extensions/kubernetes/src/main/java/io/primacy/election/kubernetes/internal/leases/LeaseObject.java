@@ -2,7 +2,7 @@ package io.primacy.election.kubernetes.internal.leases;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.spi.BackendException;
 import java.security.MessageDigest;

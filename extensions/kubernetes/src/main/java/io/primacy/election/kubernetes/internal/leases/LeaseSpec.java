@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal.leases;
 
-import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.kubernetes.internal.leases.RecordText.Term;
 import java.time.Instant;
 import java.time.ZoneOffset;

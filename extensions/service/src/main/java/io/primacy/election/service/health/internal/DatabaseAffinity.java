@@ -1,6 +1,6 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.text.FailureText;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.internal.DatabaseAffinity.Decision.ServerStatus;

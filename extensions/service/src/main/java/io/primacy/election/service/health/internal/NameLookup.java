@@ -1,6 +1,6 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.internal.JvmProxy;
+import io.primacy.election.internal.stores.JvmProxy;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;

@@ -8,8 +8,8 @@ import static io.primacy.election.service.CandidacySettings.PRIORITY;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.election.service.CandidacySettings;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.primacy.election.service.internal.config;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.DeclaredKey;
-import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.admin.DeclaredKey;
+import io.primacy.election.internal.admin.GeneralSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

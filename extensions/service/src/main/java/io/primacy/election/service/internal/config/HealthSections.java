@@ -2,7 +2,7 @@ package io.primacy.election.service.internal.config;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Names;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.JdbcAccess;

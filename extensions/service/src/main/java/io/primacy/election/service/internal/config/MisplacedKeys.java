@@ -1,8 +1,8 @@
 package io.primacy.election.service.internal.config;
 
-import io.primacy.election.internal.DeclaredKey;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.admin.DeclaredKey;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.spi.ElectionProvider;
 import java.util.List;

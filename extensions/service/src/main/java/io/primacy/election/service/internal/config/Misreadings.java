@@ -1,7 +1,7 @@
 package io.primacy.election.service.internal.config;
 
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.ValueChecks;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.ValueChecks;
 import io.primacy.election.service.internal.config.Origin.Syntax;
 import io.primacy.election.spi.Setting;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.primacy.election.service.internal.config;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ConfigurationException.Problem;
-import io.primacy.election.internal.Excerpt;
+import io.primacy.election.internal.text.Excerpt;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

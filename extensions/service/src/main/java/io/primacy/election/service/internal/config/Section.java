@@ -1,8 +1,8 @@
 package io.primacy.election.service.internal.config;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.Excerpt;
-import io.primacy.election.internal.Nearest;
+import io.primacy.election.internal.text.Excerpt;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.time.Duration;
