@@ -4,8 +4,8 @@ import static java.util.Locale.ROOT;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.store.SpiLinkage;
-import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.internal.admin.ProviderNames;
+import io.primacy.election.internal.text.Nearest;
 import io.primacy.election.spi.ElectionProvider;
 import java.net.URL;
 import java.security.CodeSource;

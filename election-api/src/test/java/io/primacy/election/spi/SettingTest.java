@@ -1,10 +1,10 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.internal.stores.ServerList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.internal.stores.ServerList;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.primacy.election.atomix;
 
 import io.atomix.cluster.MemberId;
-import io.primacy.election.spi.EventLoop;
 import io.primacy.election.internal.stores.ReconnectPause;
+import io.primacy.election.spi.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;

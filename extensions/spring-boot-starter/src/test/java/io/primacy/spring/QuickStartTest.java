@@ -129,8 +129,7 @@ final class QuickStartTest {
 
   /* As the launcher ./primacy runs a command. */
   private String command(String command) {
-    Path program =
-        Path.of("..", "node", "target", "dist").toAbsolutePath().normalize();
+    Path program = Path.of("..", "node", "target", "dist").toAbsolutePath().normalize();
     ProcessBuilder start =
         JavaCommand.of("io.primacy.election.node.Main")
             .options(JVM_OPTIONS)

@@ -202,7 +202,10 @@ class ModuleBoundariesTest {
   void theHelpersAreExportedToTheClassPathToo() {
     assertThat(Path.of("../../election-api/src/main/java/module-info.java"))
         .content()
-        .contains("exports io.primacy.election.internal.admin;", "exports io.primacy.election.internal.stores;", "exports io.primacy.election.internal.text;");
+        .contains(
+            "exports io.primacy.election.internal.admin;",
+            "exports io.primacy.election.internal.stores;",
+            "exports io.primacy.election.internal.text;");
   }
 
   @Test

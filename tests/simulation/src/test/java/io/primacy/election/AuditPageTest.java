@@ -42,7 +42,9 @@ class AuditPageTest {
           "core.safety.",
           "core.session.",
           "core.store.",
-          "internal.admin.", "internal.stores.", "internal.text.",
+          "internal.admin.",
+          "internal.stores.",
+          "internal.text.",
           "spi.");
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.core.store;
 
-import io.primacy.election.internal.text.Advice;
 import io.primacy.election.internal.stores.RecordKinds;
+import io.primacy.election.internal.text.Advice;
 import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

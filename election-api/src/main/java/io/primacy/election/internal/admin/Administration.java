@@ -1,11 +1,11 @@
 package io.primacy.election.internal.admin;
 
-import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView;
 import io.primacy.election.JobRun;
 import io.primacy.election.Operations;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.spi.Registration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.primacy.election.internal.admin;
 
-import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.Elections;
+import io.primacy.election.internal.text.LogWriter;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package io.primacy.election.internal.admin;
 
-import io.primacy.election.internal.text.VoterTexts;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.text.VoterTexts;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.embedded.VoterSettings;

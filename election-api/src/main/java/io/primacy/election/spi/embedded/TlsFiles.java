@@ -1,7 +1,7 @@
 package io.primacy.election.spi.embedded;
 
-import io.primacy.election.internal.text.Plural;
 import io.primacy.election.internal.stores.ShortFile;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;

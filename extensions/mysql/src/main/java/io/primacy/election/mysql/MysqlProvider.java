@@ -1,5 +1,6 @@
 package io.primacy.election.mysql;
 
+import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.jdbc.internal.Connector;
 import io.primacy.election.jdbc.internal.LoginSettings;
 import io.primacy.election.jdbc.internal.Primary;
@@ -11,7 +12,6 @@ import io.primacy.election.spi.BlockingBackend;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.StoreRecovery;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.internal.stores.DriverLog;
 import io.primacy.election.internal.stores.Library;
+import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.jdbc.internal.LoginSettings;
 import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.postgres.StorageRules.Durability;
@@ -11,7 +12,6 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.internal.stores.ServerList;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.StoreRecovery;

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
-import io.primacy.election.internal.stores.DaemonThreads;
 import io.primacy.election.internal.admin.LowMemory;
+import io.primacy.election.internal.stores.DaemonThreads;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;

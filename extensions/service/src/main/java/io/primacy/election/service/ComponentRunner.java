@@ -2,10 +2,10 @@ package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.internal.admin.LowMemory;
 import io.primacy.election.internal.admin.TimeLimited;
 import io.primacy.election.internal.admin.WorkReports;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

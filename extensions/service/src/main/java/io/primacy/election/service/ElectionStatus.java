@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Holder;
+import io.primacy.election.service.internal.LeaderState;
 import java.util.Optional;
 import java.util.OptionalLong;
 

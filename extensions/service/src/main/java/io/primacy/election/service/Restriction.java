@@ -2,6 +2,7 @@ package io.primacy.election.service;
 
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
+import io.primacy.election.service.internal.Succession;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static io.primacy.election.service.internal.config.Source.isIn;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.internal.admin.ProviderNames;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.service.internal.config.CandidacyReader;
 import io.primacy.election.service.internal.config.ElectionSection;
 import io.primacy.election.service.internal.config.HealthSections;

@@ -1,5 +1,7 @@
 package io.primacy.election.service;
 
+import io.primacy.election.service.internal.Succession;
+import io.primacy.election.service.internal.LeaderState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Actor;

@@ -6,7 +6,7 @@ import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.spi.ElectionProvider;
 import java.io.IOException;
 import java.nio.file.Files;

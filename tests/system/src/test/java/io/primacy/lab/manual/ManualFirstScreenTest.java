@@ -1,10 +1,10 @@
 package io.primacy.lab.manual;
 
-import io.primacy.testing.Modules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.testing.Modules;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.primacy.lab.startup;
 
-import io.primacy.testing.Modules;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.testing.Modules;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,6 +1,5 @@
 package io.primacy.lab.startup;
 
-import io.primacy.testing.Modules;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +10,7 @@ import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterStore;
 import io.primacy.lab.cluster.ClusterStores;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Modules;
 import io.primacy.testing.Processes;
 import java.io.File;
 import java.net.URISyntaxException;

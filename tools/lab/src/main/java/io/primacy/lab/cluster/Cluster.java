@@ -299,7 +299,9 @@ public final class Cluster implements AutoCloseable {
     return tree.resolve("tools/lab/target/dist/lib");
   }
 
-  /** Returns where a source tree builds its node and stores. Preview 14 has no extensions folder. */
+  /**
+   * Returns where a source tree builds its node and stores. Preview 14 has no extensions folder.
+   */
   public static Path nodeTargetOf(Path tree) {
     return tree.resolve(
         Files.exists(tree.resolve("extensions/node/pom.xml"))

@@ -47,7 +47,9 @@ public final class InstalledBackends {
   static final Set<String> SHARED_PACKAGES =
       Set.of(
           "io.primacy.election",
-          "io.primacy.election.internal.admin","io.primacy.election.internal.stores","io.primacy.election.internal.text",
+          "io.primacy.election.internal.admin",
+          "io.primacy.election.internal.stores",
+          "io.primacy.election.internal.text",
           "io.primacy.election.spi",
           "io.primacy.election.spi.embedded",
           "io.primacy.election.spi.jdbc",

@@ -1,7 +1,7 @@
 package io.primacy.election.node.config;
 
 import io.primacy.election.Candidacy;
-import io.primacy.election.service.CandidacySettings;
+import io.primacy.election.service.internal.config.CandidacySettings;
 
 /**
  * The candidacy of the node in one election.

@@ -1,6 +1,6 @@
 package io.primacy.election.node.config;
 
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.service.internal.config.HealthSections;
 import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Setting;

@@ -1,8 +1,8 @@
 package io.primacy.election.node.exec;
 
-import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.internal.CheckConfig;
 import java.io.IOException;
 
 /** Creates the liveness check that {@code primacy.exec.alive} configures. */

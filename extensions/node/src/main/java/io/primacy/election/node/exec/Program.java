@@ -3,15 +3,15 @@ package io.primacy.election.node.exec;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.internal.stores.Subprocess;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.run.SupervisorConnection;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.spi.Environment;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -11,7 +11,7 @@ import io.primacy.election.internal.admin.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
-import io.primacy.election.service.LeaderState;
+import io.primacy.election.service.internal.LeaderState;
 import io.primacy.election.service.internal.StoredTime;
 import java.time.Clock;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
-import io.primacy.election.service.SessionState;
+import io.primacy.election.service.internal.SessionState;
 import io.primacy.election.service.internal.StoredTime;
 import java.time.Duration;
 import java.util.List;

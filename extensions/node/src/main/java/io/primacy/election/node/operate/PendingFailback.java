@@ -5,8 +5,8 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.internal.admin.ElectionDetails.LeadersFailback;
 import io.primacy.election.internal.admin.WorkFailure;
 import io.primacy.election.internal.admin.WorkState;
-import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.LeaderState;
 import java.util.Optional;
 
 /**

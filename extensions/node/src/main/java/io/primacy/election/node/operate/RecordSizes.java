@@ -2,8 +2,8 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
-import io.primacy.election.internal.text.Plural;
 import io.primacy.election.internal.stores.RecordKinds;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

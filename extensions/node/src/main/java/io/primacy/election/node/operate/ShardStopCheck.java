@@ -2,8 +2,8 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
-import io.primacy.election.internal.text.Plural;
 import io.primacy.election.internal.admin.ShardMembers;
+import io.primacy.election.internal.text.Plural;
 import io.primacy.election.node.operate.StopCheckCommand.StopVerdict;
 import io.primacy.election.service.internal.ShardGroupSnapshot;
 import java.util.List;

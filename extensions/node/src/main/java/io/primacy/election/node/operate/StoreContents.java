@@ -1,8 +1,8 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.Names;
-import io.primacy.election.internal.stores.RecordKinds;
 import io.primacy.election.internal.admin.ShardPlan;
+import io.primacy.election.internal.stores.RecordKinds;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

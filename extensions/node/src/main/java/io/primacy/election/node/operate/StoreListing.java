@@ -1,7 +1,7 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.stores.NamespaceListing;
 import io.primacy.election.internal.admin.RawBackends;
+import io.primacy.election.internal.stores.NamespaceListing;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;

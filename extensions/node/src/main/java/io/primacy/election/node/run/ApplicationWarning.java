@@ -5,7 +5,7 @@ import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.NodeStatus;
-import io.primacy.election.service.Succession;
+import io.primacy.election.service.internal.Succession;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

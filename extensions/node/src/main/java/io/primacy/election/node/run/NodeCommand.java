@@ -4,7 +4,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.NodeView;
 import io.primacy.election.internal.admin.ElectionDetails;
-import io.primacy.election.service.Succession;
+import io.primacy.election.service.internal.Succession;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.primacy.election.node.config;
 
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.lang.reflect.Method;

@@ -10,7 +10,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -20,7 +20,8 @@ record EachSetting(String key, String form, String word) {
 
   /** The settings that exist. A test compares this file with the build. */
   static final Path INVENTORY =
-      Path.of("..", "..", "tests", "system", "src", "test", "resources", "inventory", "settings.txt");
+      Path.of(
+          "..", "..", "tests", "system", "src", "test", "resources", "inventory", "settings.txt");
 
   private static final Pattern SETTING =
       Pattern.compile("(?:\\+ )?(?:required )?(?<name>[a-z][\\w.-]*(?:\\.<key>)?)(?:  # .*)?");

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.Schedule;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.stores.DriverLog;
 import io.primacy.election.internal.admin.Durations;
+import io.primacy.election.internal.stores.DriverLog;
 import io.primacy.election.internal.text.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
@@ -90,7 +90,8 @@ public record JdbcAccess(
     }
   }
 
-  Optional<String> hostsForDisplay() {
+  /** Returns the servers in the URL, without its secrets. */
+  public Optional<String> hostsForDisplay() {
     return HOSTS_FOR_DISPLAY.matcher(url).results().map(found -> found.group(1)).findFirst();
   }
 

@@ -9,7 +9,6 @@ import io.primacy.election.internal.admin.ElectionDetails;
 import io.primacy.election.internal.admin.ElectionDetails.CoolDown;
 import io.primacy.election.internal.admin.WorkFailure;
 import io.primacy.election.internal.admin.WorkState;
-import io.primacy.election.service.Succession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

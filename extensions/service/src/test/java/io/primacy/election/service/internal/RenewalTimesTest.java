@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
-import io.primacy.election.service.SessionState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
 import io.primacy.election.Providers;
-import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.internal.admin.ProviderNames;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.jdbc.internal.SqlProvider;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionProvider;

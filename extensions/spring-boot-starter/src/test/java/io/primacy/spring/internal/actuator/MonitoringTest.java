@@ -204,8 +204,7 @@ final class MonitoringTest {
   @Tag("slow")
   void everyPropertyThatAnIdeSuggestsExists() throws Exception {
     Path metadata =
-        Path.of("src/main/resources/META-INF")
-            .resolve("spring-configuration-metadata.json");
+        Path.of("src/main/resources/META-INF").resolve("spring-configuration-metadata.json");
     Set<String> suggested =
         Pattern.compile("\"primacy\\.(election\\.[a-z.-]+)\"")
             .matcher(Files.readString(metadata))

@@ -1,6 +1,5 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.core.record.ElectionNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +8,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.Directives.Directive;
+import io.primacy.election.core.record.ElectionNames;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.io.IOException;
 import java.io.InputStream;

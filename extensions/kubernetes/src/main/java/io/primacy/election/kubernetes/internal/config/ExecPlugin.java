@@ -1,7 +1,7 @@
 package io.primacy.election.kubernetes.internal.config;
 
-import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.internal.stores.Subprocess;
+import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.KubernetesThreads;
 import io.primacy.election.kubernetes.internal.SharedRun;

@@ -1,12 +1,12 @@
 package io.primacy.election.kubernetes.internal.leases;
 
+import io.primacy.election.internal.stores.ReconnectPause;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.KubernetesThreads;
 import io.primacy.election.kubernetes.internal.client.Answer;
 import io.primacy.election.kubernetes.internal.client.ApiServer;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.internal.stores.ReconnectPause;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.Watchers;
 import java.lang.System.Logger;

@@ -9,9 +9,7 @@ import io.primacy.election.service.health.Schedule;
  *
  * @param state unknown until the first result; unknown counts as unhealthy
  * @param against the number of consecutive recent results that contradict the state
- * @hidden Internal: public only because other Primacy packages use it.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public record DampedHealth(State state, int against) {
 
   /** The damped result, or unknown before the first one. */

@@ -1,7 +1,7 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.internal.admin.LowMemory;
+import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;

@@ -1,4 +1,7 @@
-/** Listener interfaces between the health checks and the election service. Not part of the API. */
+/**
+ * The built-in checks, and what runs all checks. Start at {@code HealthMonitor}. This package is
+ * not API, and can change at any time.
+ */
 @NullMarked
 package io.primacy.election.service.health.internal;
 

@@ -1,16 +1,15 @@
 package io.primacy.election.service.internal.config;
 
-import static io.primacy.election.service.CandidacySettings.ELIGIBLE;
-import static io.primacy.election.service.CandidacySettings.HOLD_OFF;
-import static io.primacy.election.service.CandidacySettings.MOVES_PER_HOUR;
-import static io.primacy.election.service.CandidacySettings.NAME;
-import static io.primacy.election.service.CandidacySettings.PRIORITY;
+import static io.primacy.election.service.internal.config.CandidacySettings.ELIGIBLE;
+import static io.primacy.election.service.internal.config.CandidacySettings.HOLD_OFF;
+import static io.primacy.election.service.internal.config.CandidacySettings.MOVES_PER_HOUR;
+import static io.primacy.election.service.internal.config.CandidacySettings.NAME;
+import static io.primacy.election.service.internal.config.CandidacySettings.PRIORITY;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.internal.text.ValueChecks;
-import io.primacy.election.service.CandidacySettings;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

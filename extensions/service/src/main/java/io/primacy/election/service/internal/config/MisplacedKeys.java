@@ -3,7 +3,7 @@ package io.primacy.election.service.internal.config;
 import io.primacy.election.internal.admin.DeclaredKey;
 import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.internal.text.Nearest;
-import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.spi.ElectionProvider;
 import java.util.List;
 import java.util.Locale;

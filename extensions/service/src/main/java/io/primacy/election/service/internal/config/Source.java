@@ -1,8 +1,8 @@
 package io.primacy.election.service.internal.config;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.internal.text.ConfigLimits;
 import io.primacy.election.internal.admin.DeclaredKey;
+import io.primacy.election.internal.text.ConfigLimits;
 import io.primacy.election.internal.text.Excerpt;
 import io.primacy.election.spi.ElectionProvider;
 import java.util.Collection;

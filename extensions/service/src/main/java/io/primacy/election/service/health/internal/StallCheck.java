@@ -1,6 +1,7 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.internal.Prober;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
@@ -23,8 +24,8 @@ final class StallCheck implements HealthCheck {
           .withDefault(Duration.ofSeconds(1));
 
   /* A stall shows up in only one result, so a single failure must count. */
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "stall",
           List.of(LIMIT),
           Schedule.DEFAULT.withFall(1),

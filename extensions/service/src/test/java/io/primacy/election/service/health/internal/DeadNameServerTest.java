@@ -1,9 +1,12 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.mysql.MysqlServer;
@@ -105,7 +108,8 @@ class DeadNameServerTest {
   }
 
   /* Each check has a host name of its own, so that none fills the cache for another. */
-  private static void add(List<NamedCheck> checks, CheckType type, String key, String value) {
+  private static void add(
+      List<NamedCheck> checks, CheckConfig.Type type, String key, String value) {
     for (Schedule schedule :
         List.of(type.schedule(), type.schedule().withEvery(Duration.ofSeconds(40)))) {
       String name = type.name() + "-" + checks.size();
@@ -117,7 +121,7 @@ class DeadNameServerTest {
               (wrong, why) -> {
                 throw new AssertionError(why);
               });
-      checks.add(new NamedCheck(name, Set.of(), schedule, type.factory().apply(settings)));
+      checks.add(new NamedCheck(name, Set.of(), schedule, type.maker().apply(settings)));
     }
   }
 

@@ -1,4 +1,4 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;

@@ -1,6 +1,7 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.internal.FailureReason;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,8 +26,8 @@ final class DiskCheck implements DescribedCheck {
       Setting.of("free", "the required free space", Bytes.FORM, Bytes::parse)
           .withDefault(Bytes.parse("1GiB"));
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "disk",
           List.of(DIRECTORY, FREE),
           Schedule.DEFAULT,

@@ -1,8 +1,9 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
+import io.primacy.election.service.health.JdbcAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.service.health.internal.NameLookup;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import io.primacy.election.internal.admin.Durations;
-import io.primacy.election.service.health.internal.FailureReason;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
@@ -38,8 +39,8 @@ final class NtpCheck implements DescribedCheck {
           .withDefault(Duration.ofHours(1));
 
   /* Public time servers ask clients to poll at most about once a minute. */
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "ntp",
           List.of(SERVER, MAX_OFFSET, MAX_SILENCE),
           Schedule.DEFAULT.withEvery(Duration.ofMinutes(1)),

@@ -1,5 +1,7 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
@@ -22,8 +24,8 @@ final class ClockCheck implements HealthCheck {
   private static final Setting<Duration> WINDOW =
       Setting.duration("window", "how far to look back").withDefault(Duration.ofMinutes(1));
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "clock",
           List.of(DRIFT, WINDOW),
           Schedule.DEFAULT,

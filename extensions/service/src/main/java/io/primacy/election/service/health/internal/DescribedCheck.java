@@ -1,5 +1,6 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
+import io.primacy.election.service.health.HealthCheck;
 import java.util.List;
 
 /**

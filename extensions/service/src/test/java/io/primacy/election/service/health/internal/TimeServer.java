@@ -1,4 +1,4 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -1,11 +1,15 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
+import io.primacy.election.service.health.JdbcAccess;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.BlockedCommonPool;

@@ -1,7 +1,9 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import io.primacy.election.internal.admin.Durations;
 import io.primacy.election.internal.stores.JvmProxy;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,8 +44,8 @@ final class HttpCheck implements DescribedCheck {
               HttpCheck::parseCodes)
           .withDefault(Set.of(200));
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "http",
           List.of(URL, STATUS),
           Schedule.DEFAULT,

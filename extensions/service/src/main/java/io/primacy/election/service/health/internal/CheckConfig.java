@@ -1,11 +1,13 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The configuration of one health check.
@@ -21,17 +23,15 @@ public record CheckConfig(
 
   /** Returns the types of check that a configuration can name. */
   public static List<Type> types() {
-    return Stream.of(
-            JdbcCheck.TYPE,
-            TcpCheck.TYPE,
-            HttpCheck.TYPE,
-            DiskCheck.TYPE,
-            ClockCheck.TYPE,
-            NtpCheck.TYPE,
-            StallCheck.TYPE,
-            ScriptCheck.TYPE)
-        .map(type -> new Type(type.name(), type.settings(), type.schedule(), type.factory()))
-        .toList();
+    return List.of(
+        JdbcCheck.TYPE,
+        TcpCheck.TYPE,
+        HttpCheck.TYPE,
+        DiskCheck.TYPE,
+        ClockCheck.TYPE,
+        NtpCheck.TYPE,
+        StallCheck.TYPE,
+        ScriptCheck.TYPE);
   }
 
   /** Creates the check. */

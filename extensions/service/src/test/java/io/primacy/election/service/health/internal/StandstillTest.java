@@ -1,8 +1,9 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.spi.Environment;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;

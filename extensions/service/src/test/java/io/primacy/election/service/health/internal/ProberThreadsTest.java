@@ -1,4 +1,4 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.sun.net.httpserver.HttpServer;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import java.net.InetAddress;

@@ -1,7 +1,8 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.internal.FailureReason;
-import io.primacy.election.service.health.internal.NameLookup;
+import io.primacy.election.service.health.JdbcAccess;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,8 +15,8 @@ final class JdbcCheck implements DescribedCheck {
   private static final Setting<String> QUERY =
       Setting.text("query", "the statement to run").withDefault("select 1").verbatim();
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "jdbc",
           settings(),
           Schedule.DEFAULT,

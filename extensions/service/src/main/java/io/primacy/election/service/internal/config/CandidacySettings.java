@@ -1,8 +1,10 @@
-package io.primacy.election.service;
+package io.primacy.election.service.internal.config;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.Names;
+import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.spi.Setting;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +40,7 @@ public final class CandidacySettings {
       Setting.integer("moves-per-hour", "the maximum number of failbacks per hour").withDefault(2);
 
   private static final List<String> RESERVED_ATTRIBUTES =
-      List.of(CandidacyController.BOOST_ATTRIBUTE, CandidacyController.HEALTH_ATTRIBUTE);
+      List.of(ElectionService.BOOST_ATTRIBUTE, ElectionService.HEALTH_ATTRIBUTE);
 
   /** A candidacy holds 16 attributes, of which two are reserved. */
   private static final int MAX_ATTRIBUTES = 14;

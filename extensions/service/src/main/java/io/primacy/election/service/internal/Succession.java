@@ -1,4 +1,4 @@
-package io.primacy.election.service;
+package io.primacy.election.service.internal;
 
 import static java.util.Objects.requireNonNull;
 

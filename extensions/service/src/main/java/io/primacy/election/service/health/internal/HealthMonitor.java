@@ -1,9 +1,10 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.text.FailureText;
-import io.primacy.election.service.health.internal.DampedHealth;
-import io.primacy.election.service.health.internal.Prober;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;

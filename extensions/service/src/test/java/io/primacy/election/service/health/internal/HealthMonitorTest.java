@@ -1,4 +1,4 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.service.health.internal.Prober;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;

@@ -1,8 +1,9 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import io.primacy.election.internal.admin.Durations;
 import io.primacy.election.internal.stores.JvmProxy;
-import io.primacy.election.service.health.internal.FailureReason;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,8 +17,8 @@ final class TcpCheck implements DescribedCheck {
   private static final Setting<InetSocketAddress> ADDRESS =
       Setting.of("address", "where to connect", "write host:port", Addresses::parse);
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "tcp",
           List.of(ADDRESS),
           Schedule.DEFAULT,

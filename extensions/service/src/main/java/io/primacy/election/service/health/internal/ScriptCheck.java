@@ -1,7 +1,8 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import io.primacy.election.internal.stores.Subprocess;
-import io.primacy.election.service.health.internal.ProcessTree;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,8 +23,8 @@ final class ScriptCheck implements DescribedCheck {
   private static final Setting<List<String>> COMMAND =
       Setting.command("command", "the program and its arguments");
 
-  static final CheckType TYPE =
-      new CheckType(
+  static final CheckConfig.Type TYPE =
+      new CheckConfig.Type(
           "script",
           List.of(COMMAND),
           Schedule.DEFAULT,

@@ -1,11 +1,12 @@
-package io.primacy.election.service.health;
+package io.primacy.election.service.health.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.service.health.TimeServer.Manner;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.internal.TimeServer.Manner;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.testing.BlockedCommonPool;

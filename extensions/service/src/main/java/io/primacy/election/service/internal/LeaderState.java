@@ -1,4 +1,4 @@
-package io.primacy.election.service;
+package io.primacy.election.service.internal;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Holder;
