@@ -25,11 +25,8 @@ public interface Administration extends Operations {
    */
   RawBackends rawBackends();
 
-  /**
-   * Ends the checks of {@link UnappliedSettings}, because a service applies the whole
-   * configuration.
-   */
-  void markSettingsApplied();
+  /** Returns the check that each campaign of this node must pass. */
+  UnappliedSettings unappliedSettings();
 
   /**
    * Returns why this node does not campaign although it wants to: a copy of its application with

@@ -508,7 +508,7 @@ public final class ElectionService implements AutoCloseable {
         throw e;
       }
       if (config.isPresent()) {
-        Internals.find(elections).ifPresent(Administration::markSettingsApplied);
+        Internals.find(elections).ifPresent(node -> node.unappliedSettings().clear());
       }
       return service;
     }

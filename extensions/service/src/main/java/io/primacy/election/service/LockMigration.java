@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.ConfigurationException;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
@@ -100,6 +101,7 @@ public final class LockMigration implements AutoCloseable {
    * @param oldLock whether this process holds the old lock at present. Called often, by several
    *     threads. A failure counts as false, and so does an answer that takes longer than a quarter
    *     of the lease
+   * @throws ConfigurationException if the node would campaign without its configured settings
    */
   public static LockMigration start(
       Elections elections, String election, Candidacy candidacy, BooleanSupplier oldLock) {
@@ -130,6 +132,8 @@ public final class LockMigration implements AutoCloseable {
       Contender contender,
       BooleanSupplier oldLock,
       Environment environment) {
+    // The campaign would be refused only once this node holds the old lock, and nobody else works.
+    Internals.find(elections).ifPresent(node -> node.unappliedSettings().check(election, candidacy));
     LockMigration migration =
         new LockMigration(elections, election, candidacy, contender, oldLock, environment);
     migration.loop.execute(migration.checks::start);

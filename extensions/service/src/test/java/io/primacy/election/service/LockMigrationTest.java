@@ -1,5 +1,9 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Map;
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.ElectionsConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -247,6 +251,27 @@ class LockMigrationTest {
     var withdrawn = election.withdraw();
     assertTrue(time.runUntil(migration::isHeld, SOON));
     assertTrue(withdrawn.toCompletableFuture().isDone());
+  }
+
+  @Test
+  void aCandidacyThatDropsTheConfiguredOneIsRefusedBeforeTheOldLockIsHeld() {
+    Candidacy configured = Candidacy.plain().withPriority(5);
+    ElectionsConfig config =
+        ElectionsConfig.builder()
+            .node("n2")
+            .provider(store)
+            .requireCandidacies(Map.of("ledger", configured))
+            .build();
+    Elections other = Elections.open(config, store.machine("n2"));
+
+    assertThatThrownBy(
+            () -> LockMigration.start(other, "ledger", Candidacy.plain(), contender, () -> false, time))
+        .isInstanceOf(ConfigurationException.class)
+        .hasMessageContaining("priority");
+
+    LockMigration migration =
+        LockMigration.start(other, "ledger", configured, contender, () -> true, time);
+    assertTrue(time.runUntil(migration::isHeld, SOON));
   }
 
   private LockMigration start(BooleanSupplier oldLock) {
