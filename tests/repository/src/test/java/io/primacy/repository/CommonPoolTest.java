@@ -23,13 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The application can block the common pool, so the library must not use it. */
+/**
+ * The application can block the common pool and the carriers of virtual threads, so the library
+ * must use neither.
+ */
 @Tag("slow")
 class CommonPoolTest {
 
   /* The JDK's methods that use it, unless they are given an executor. */
   private static final Pattern METHODS =
-      Pattern.compile(".*Async|parallel.*|delayedExecutor|defaultExecutor|commonPool|fork|onExit");
+      Pattern.compile(
+          ".*Async|parallel.*|delayedExecutor|defaultExecutor|commonPool|fork|onExit|ofVirtual|.*VirtualThread.*");
 
   private static final ArchRule RULE =
       noClasses()
@@ -69,7 +73,7 @@ class CommonPoolTest {
   void theRuleFindsEachKindOfCall() {
     var result = RULE.evaluate(new ClassFileImporter().importClasses(Offender.class));
 
-    assertThat(result.getFailureReport().getDetails()).hasSize(6);
+    assertThat(result.getFailureReport().getDetails()).hasSize(8);
   }
 
   static final class Offender {
@@ -79,6 +83,8 @@ class CommonPoolTest {
           CompletableFuture.runAsync(() -> {}),
           CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS),
           processes.parallelStream().map(Process::onExit),
+          Thread.ofVirtual(),
+          Thread.startVirtualThread(() -> {}),
           ForkJoinPool.commonPool());
     }
   }
