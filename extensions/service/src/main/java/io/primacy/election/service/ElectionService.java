@@ -7,7 +7,6 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
-import io.primacy.election.internal.admin.Administration;
 import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.internal.admin.LowMemory;
 import io.primacy.election.internal.text.FailureText;

@@ -1,9 +1,9 @@
 package io.primacy.election.service;
 
-import io.primacy.election.ConfigurationException;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
@@ -133,7 +133,8 @@ public final class LockMigration implements AutoCloseable {
       BooleanSupplier oldLock,
       Environment environment) {
     // The campaign would be refused only once this node holds the old lock, and nobody else works.
-    Internals.find(elections).ifPresent(node -> node.unappliedSettings().check(election, candidacy));
+    Internals.find(elections)
+        .ifPresent(node -> node.unappliedSettings().check(election, candidacy));
     LockMigration migration =
         new LockMigration(elections, election, candidacy, contender, oldLock, environment);
     migration.loop.execute(migration.checks::start);

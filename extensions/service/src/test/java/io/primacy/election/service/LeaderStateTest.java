@@ -1,7 +1,5 @@
 package io.primacy.election.service;
 
-import io.primacy.election.service.internal.Succession;
-import io.primacy.election.service.internal.LeaderState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Actor;
@@ -12,6 +10,8 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
+import io.primacy.election.service.internal.LeaderState;
+import io.primacy.election.service.internal.Succession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

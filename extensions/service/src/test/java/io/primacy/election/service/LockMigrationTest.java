@@ -1,18 +1,17 @@
 package io.primacy.election.service;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Map;
-import io.primacy.election.ConfigurationException;
-import io.primacy.election.ElectionsConfig;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
@@ -27,6 +26,7 @@ import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
@@ -264,8 +264,8 @@ class LockMigrationTest {
             .build();
     Elections other = Elections.open(config, store.machine("n2"));
 
-    assertThatThrownBy(
-            () -> LockMigration.start(other, "ledger", Candidacy.plain(), contender, () -> false, time))
+    assertThatThrownBy(() ->
+            LockMigration.start(other, "ledger", Candidacy.plain(), contender, () -> false, time))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining("priority");
 

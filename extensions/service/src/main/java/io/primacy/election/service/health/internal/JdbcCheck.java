@@ -1,7 +1,7 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Setting;
 import java.sql.SQLException;

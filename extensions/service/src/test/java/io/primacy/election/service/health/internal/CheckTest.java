@@ -1,6 +1,5 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;

@@ -1,9 +1,9 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.testing.LogCapture;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;

@@ -1,12 +1,12 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.DatabaseConfig.Role;
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.mysql.MysqlServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,8 +1,8 @@
 package io.primacy.election.service.health.internal;
 
-import io.primacy.election.service.health.JdbcAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.service.health.JdbcAccess;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
