@@ -1,5 +1,7 @@
 package io.primacy.election.service.metrics;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.micrometer.core.instrument.Counter;
@@ -39,7 +41,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -157,7 +158,7 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   private Tags tags(String election) {
-    return Objects.requireNonNullElseGet(
+    return requireNonNullElseGet(
         electionLabels.get(election), () -> labels.and("election", election));
   }
 
@@ -328,7 +329,7 @@ public final class ElectionMetrics implements NodeExtension {
     for (LifecycleState.Phase phase : LifecycleState.Phase.values()) {
       Gauge.builder("primacy.state", () -> node.election(election).state().phase() == phase ? 1 : 0)
           .description("The phase of the work of this node: 1 for the current phase, else 0.")
-          .tags(tags(election).and(STATE_LABELS.get(phase)))
+          .tags(tags(election).and(requireNonNull(STATE_LABELS.get(phase))))
           .register(registry);
     }
   }
@@ -434,7 +435,7 @@ public final class ElectionMetrics implements NodeExtension {
   private Counter endedCounter(String election, EndReason reason) {
     return Counter.builder("primacy.leaderships.ended")
         .description("Leaderships of this node that ended, by reason.")
-        .tags(tags(election).and(REASON_LABELS.get(reason)))
+        .tags(tags(election).and(requireNonNull(REASON_LABELS.get(reason))))
         .register(registry);
   }
 
