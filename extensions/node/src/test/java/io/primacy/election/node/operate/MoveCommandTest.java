@@ -81,7 +81,7 @@ class MoveCommandTest {
         .until(() -> run("status", "-c", file).contains("Run 'primacy move'"));
     assertThat(run("doctor", "-c", file))
         .contains("move: preparing, from raft (", "good new store's settings");
-    expect(2, "Ready: n1. This moves 2 records", "move", "--json", "-c", file);
+    expect(2, "Ready: n1. This moves 3 records", "move", "--json", "-c", file);
 
     String led = "Moved. ledger is led by n1, token " + leadership.token().value();
     expect(

@@ -16,6 +16,7 @@ import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.Main;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -239,6 +241,15 @@ class UrlCommandsTest {
     // This leaves the same record as a shard that is no longer in its group.
     try (Elections former = campaign("bank", "n1", "orders.removed")) {
       former.election("orders.removed").awaitLeadership(LIMIT);
+      // Unlike this election, a shard is never in the list of elections.
+      ElectionBackend store = Internals.administration(former).rawBackends().store();
+      RecordKey list = new RecordKey("lists", "elections");
+      long version =
+          await("the election is listed")
+              .until(() -> store.read(list).toCompletableFuture().join(), Optional::isPresent)
+              .orElseThrow()
+              .version();
+      store.write(list, version, new byte[0]).toCompletableFuture().join();
     }
     runShards(bank("worker"), "orders");
 
