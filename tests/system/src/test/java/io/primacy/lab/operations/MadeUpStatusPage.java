@@ -12,6 +12,7 @@ import io.primacy.election.tck.internal.wire.FreePorts;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,7 +34,7 @@ final class MadeUpStatusPage implements AutoCloseable {
 
   MadeUpStatusPage() throws IOException, InterruptedException {
     HttpResponse<String> page = realPage();
-    server = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0), 0);
     server.createContext(
         "/",
         exchange -> {
