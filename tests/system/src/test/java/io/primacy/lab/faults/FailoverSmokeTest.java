@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An election and a failover between two real processes, on each store that needs no installation.
- * How long a failover may take is checked by the compatibility kit. The running cluster is then
- * used for a {@link StatusPageOutage}.
+ * How long a failover may take is checked by the compatibility kit. The longer tests then use the
+ * cluster for a {@link StatusPageOutage}.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FailoverSmokeTest {
@@ -47,6 +47,13 @@ class FailoverSmokeTest {
   @ParameterizedTest
   @ValueSource(strings = {"zookeeper", "raft", "atomix"})
   void theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(String provider) throws Exception {
+    run(provider);
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @ValueSource(strings = {"zookeeper", "raft", "atomix"})
+  void theStatusPageRecoversWhenTheStoreWasFrozen(String provider) throws Exception {
     run(provider, Outage.FREEZE);
   }
 
@@ -58,7 +65,7 @@ class FailoverSmokeTest {
     run(provider, Outage.KILL);
   }
 
-  private static void run(String provider, Outage outage) throws Exception {
+  private static void run(String provider, Outage... outages) throws Exception {
     ClusterStore store =
         ClusterStores.minimal().stream()
             .filter(each -> each.provider().equals(provider))
@@ -69,7 +76,9 @@ class FailoverSmokeTest {
       try {
         int port = failOver(cluster, store);
         // An embedded store has lost a voter in the failover, and so now needs its witness.
-        new StatusPageOutage(port).check(store.processes().getFirst(), outage);
+        for (Outage outage : outages) {
+          new StatusPageOutage(port).check(store.processes().getFirst(), outage);
+        }
       } catch (ClusterException | AssertionError e) {
         ClusterLogs.print(cluster);
         throw e;
@@ -82,7 +91,7 @@ class FailoverSmokeTest {
   @ValueSource(strings = {"postgres", "mysql"})
   void theStandbyContinuesTheLedgerOnADatabaseWhenTheLeaderIsKilled(String provider)
       throws Exception {
-    theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(provider);
+    run(provider, Outage.FREEZE);
   }
 
   /** Returns the HTTP port of the new leader. */
