@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /**
  * Checks that a GET request returns an expected status. Does not follow redirects.
  *
- * <p>Each request has its own connection, because one that stayed open would occupy a
- * single-threaded server, and keep other servers from shutting down. That rules out {@code
+ * <p>Each request asks the server to close the connection, because one that stayed open would
+ * occupy a single-threaded server, and keep other servers from shutting down. That rules out {@code
  * HttpClient}, which cannot send {@code Connection: close} and needs threads of its own.
  */
 final class HttpCheck implements DescribedCheck {
@@ -75,7 +75,8 @@ final class HttpCheck implements DescribedCheck {
 
   private int get(Duration timeout) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
+    HttpURLConnection request =
+        (HttpURLConnection) URI.create(url.toASCIIString()).toURL().openConnection();
     try {
       int millis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
       request.setConnectTimeout(millis);

@@ -108,6 +108,24 @@ class CheckTest {
   }
 
   @Test
+  void httpEncodesAPathThatIsNotAscii() throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
+    server.createContext(
+        "/",
+        exchange ->
+            exchange.sendResponseHeaders(
+                exchange.getRequestURI().getRawPath().equals("/z%C3%BCrich") ? 200 : 400, -1));
+    server.start();
+    try {
+      String url = "127.0.0.1:" + server.getAddress().getPort() + "/z\u00fcrich";
+      assertTrue(http(url, 200).check(LIMIT).healthy());
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
   void httpExpectsAStatus() throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
