@@ -6,7 +6,9 @@ import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
 import io.primacy.election.core.loop.Serial;
+import io.primacy.election.internal.admin.TaskFailures;
 import io.primacy.election.internal.text.FailureText;
 import io.primacy.election.internal.text.LogWriter;
 import io.primacy.election.threads.ThreadNames;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +120,8 @@ public final class TaskContender implements Contender {
     private final String election;
     private final FencingToken token;
     private final Grant grant;
+    private final @Nullable Consumer<Throwable> failureHandler =
+        TaskFailures.HANDLER.isBound() ? TaskFailures.HANDLER.get() : null;
     private volatile @Nullable Thread thread; // Null unless it has started.
     private volatile boolean isRevoked;
 
@@ -149,14 +154,29 @@ public final class TaskContender implements Contender {
       Serial.enterUserCode(); // Otherwise, close() would wait for revoked, and so for this thread.
       Throwable failure = null;
       try {
-        if (!isRevoked && leadership.isHeld()) {
-          task.run(leadership);
-        }
+        runTask();
       } catch (Throwable e) {
         failure = e;
       }
+      if (failure != null && failureHandler != null && !isRevoked && grant.leadership().isHeld()) {
+        failureHandler.accept(failure);
+        return;
+      }
       // The report comes first, because logging can block.
       log(/* endedByItself= */ reportUnlessOver(failure), failure);
+    }
+
+    private void runTask() throws Exception {
+      try {
+        if (!isRevoked && leadership.isHeld()) {
+          task.run(leadership);
+        }
+      } catch (NotLeadingException e) {
+        // A wrapper's leadership, as in a migration, can end before that of the election does.
+        if (leadership.isHeld()) {
+          throw e;
+        }
+      }
     }
 
     /** Returns whether the election was told. A lost report would leave a leader without work. */

@@ -9,6 +9,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.admin.Internals;
+import io.primacy.election.internal.admin.TaskFailures;
 import io.primacy.election.internal.admin.WorkReports;
 import io.primacy.election.internal.text.Advice;
 import io.primacy.election.internal.text.FailureText;
@@ -261,8 +262,11 @@ final class Lifecycle implements Contender, WorkReports, ElectionObserver {
 
     @Override
     public String start(Activation activation, Reports reports) throws Exception {
-      contender.granted(activation.leadership());
-      return "the contender returned";
+      return ScopedValue.where(TaskFailures.HANDLER, activation::fail)
+          .call(() -> {
+            contender.granted(activation.leadership());
+            return "the contender returned";
+          });
     }
 
     @Override
