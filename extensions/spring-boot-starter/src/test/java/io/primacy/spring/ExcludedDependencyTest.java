@@ -63,7 +63,7 @@ class ExcludedDependencyTest {
     String mysql = "io.primacy:primacy-election-mysql, the store for elections in MySQL or MariaDB";
     return Stream.of(
         arguments(
-            "election-mysql|fence-jdbc|mariadb-java-client",
+            "extensions/mysql|fence-jdbc|mariadb-java-client",
             Map.of(
                 "postgresql Plain",
                 "postgres",
@@ -76,7 +76,7 @@ class ExcludedDependencyTest {
                 "postgresql Plain mysql.url=jdbc:mysql://127.0.0.1/a",
                 mysql)),
         arguments(
-            "election-postgres",
+            "extensions/postgres",
             Map.of(
                 "mariadb Plain",
                 "mysql",
