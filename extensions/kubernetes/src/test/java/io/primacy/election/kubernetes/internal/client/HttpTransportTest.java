@@ -61,9 +61,11 @@ final class HttpTransportTest {
       var slow = send();
       try (Socket busy = accept()) {
         var lost = send();
-        try (Socket _ = accept()) {
+        try (Socket silent = accept()) {
           answer(idle, first);
           lost.cancel(/* mayInterruptIfRunning= */ true);
+          // If the server closed it first, the JDK would repeat the GET on the idle connection.
+          assertThat(silent.getInputStream().read()).isEqualTo(-1);
         }
 
         var next = send();
