@@ -43,7 +43,7 @@ class SnapshotCacheTest {
     return source.withZone(ZoneOffset.UTC);
   }
 
-  /* The command "serve" is no candidate, and so has no session that could show the outage. */
+  /* Only a candidate has a session. "serve" has none, and must notice the outage from its reads. */
   @ParameterizedTest
   @CsvSource({"7, true", "17, true", "60, true", "7, false", "17, false", "60, false"})
   void anOutageIsNamedWithinALeaseAndFreshDataFollowsItsEnd(int seconds, boolean isCandidate) {
