@@ -51,6 +51,13 @@ public record ShardPlan(String group, Map<String, String> owners, Set<String> no
         .mapToObj(dot -> election.substring(0, dot));
   }
 
+  /** Returns those of the plans, given by group, that have an election as a shard. */
+  public static Stream<ShardPlan> containing(String election, Map<String, ShardPlan> plans) {
+    return possibleGroups(election)
+        .flatMap(group -> Stream.ofNullable(plans.get(group)))
+        .filter(plan -> plan.contains(election));
+  }
+
   /** Returns whether an election is one of the planned shards. */
   public boolean contains(String election) {
     return isShard(election, group, owners.keySet());

@@ -13,6 +13,7 @@ import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.service.health.internal.CheckConfig;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.threads.Threads;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.System.Logger;
@@ -378,11 +379,11 @@ final class Program {
     }
     killAllAndAwait();
     readyCheck.close();
-    awaitUninterruptibly(main::isAlive, main::waitFor); // onExit() would need the common pool.
+    awaitExit(main);
     int code = main.exitValue();
     if (watcherThread != null) {
       // The old watcher must not affect the next program.
-      awaitUninterruptibly(watcherThread::isAlive, watcherThread::join);
+      Threads.joinUninterruptibly(watcherThread);
     }
     boolean wasCutShort = execConfirmed && (wasMainAlive || killed || policy.isCrash(code));
     if (wasCutShort && !config.stopCommand().isEmpty() && !ranStopCommand) {
@@ -454,15 +455,12 @@ final class Program {
     return main;
   }
 
-  private interface Wait {
-    void run() throws InterruptedException;
-  }
-
-  private static void awaitUninterruptibly(BooleanSupplier isAlive, Wait wait) {
+  /* onExit().join() would need the common pool. */
+  private static void awaitExit(Process process) {
     boolean interrupted = false;
-    while (isAlive.getAsBoolean()) {
+    while (process.isAlive()) {
       try {
-        wait.run();
+        process.waitFor();
       } catch (InterruptedException _) {
         interrupted = true;
       }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
           List<String> unplanned =
               all.stream()
                   .filter(name -> !obvious.contains(name))
-                  .filter(name -> !isPlanned(name, plans))
+                  .filter(name -> ShardPlan.containing(name, plans).findAny().isEmpty())
                   .toList();
           Set<String> damaged = new HashSet<>(groups);
           damaged.removeAll(plans.keySet());
@@ -48,12 +47,6 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
             all.stream()
                 .filter(name -> obvious.contains(name) || ordinary.contains(name))
                 .toList());
-  }
-
-  private static boolean isPlanned(String election, Map<String, ShardPlan> plans) {
-    return ShardPlan.possibleGroups(election)
-        .flatMap(group -> Stream.ofNullable(plans.get(group)))
-        .anyMatch(plan -> plan.contains(election));
   }
 
   /**

@@ -90,9 +90,7 @@ public record ClusterSnapshot(
     plans.forEach(plan -> planOf.put(plan.group(), plan));
     Map<String, List<ElectionSnapshot>> found = new HashMap<>();
     for (ElectionSnapshot shard : shards) {
-      ShardPlan.possibleGroups(shard.name())
-          .flatMap(group -> Stream.ofNullable(planOf.get(group)))
-          .filter(plan -> plan.contains(shard.name()))
+      ShardPlan.containing(shard.name(), planOf)
           .forEach(plan -> found.computeIfAbsent(plan.group(), _ -> new ArrayList<>()).add(shard));
     }
     return found;
