@@ -75,6 +75,9 @@ public interface Shards extends AutoCloseable {
    */
   Set<String> planned();
 
+  /** Returns how many times this node has lost a shard because the shard's work failed. */
+  long failures();
+
   /**
    * Calls a listener with the shards that this node owns, now and after each change; intermediate
    * states can be skipped. Called on a thread for user code, one call at a time.

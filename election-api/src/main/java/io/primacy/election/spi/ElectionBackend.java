@@ -180,6 +180,15 @@ public interface ElectionBackend extends AutoCloseable {
   }
 
   /**
+   * Like {@link #listRecords}, for a caller that needs only this backend's namespace, so other
+   * namespaces may be missing. Override it if a client can be allowed to list its own namespace,
+   * but not the whole store.
+   */
+  default CompletionStage<Optional<Set<String>>> listOwnRecords(int limit) {
+    return listRecords(limit);
+  }
+
+  /**
    * Ends all calls, threads, connections and watches of this backend within the call timeout.
    * Pending and future calls complete as unknown or fail. Idempotent.
    *

@@ -69,7 +69,8 @@ final class AdministratorPageTest {
       requireLockedOut("reports", "payments", version);
       requireLockedOut("payments", "reports", commit(reports, "ledger", 0, "of reports"));
       assertThat(get(payments.warnings("n1"))).isEmpty();
-      assertThat(get(payments.listNamespace(10))).containsExactly("payments/elections/ledger");
+      assertThat(get(payments.listOwnRecords(10)).orElseThrow())
+          .containsExactly("payments/elections/ledger");
 
       zkCli(forTenant("reports", "deleteall"));
       assertThat(zkCli("addauth digest admin:ADMIN_PASSWORD\nls /primacy\n"))
@@ -89,7 +90,7 @@ final class AdministratorPageTest {
   private void requireLockedOut(String tenant, String namespace, long version) throws Exception {
     try (var intruder = open(tenant, namespace)) {
       assertThatThrownBy(() -> read(intruder, "ledger")).hasMessageContaining("NoAuth");
-      assertThatThrownBy(() -> get(intruder.listNamespace(10))).hasMessageContaining("NoAuth");
+      assertThatThrownBy(() -> get(intruder.listOwnRecords(10))).hasMessageContaining("NoAuth");
       assertThat(unknown(write(intruder, "ledger", version, "x"))).hasMessageContaining("NoAuth");
       assertThat(unknown(write(intruder, "new", 0, "x"))).hasMessageContaining("NoAuth");
     }

@@ -135,7 +135,7 @@ final class LostConnectionTest {
       old.imitateOldServer();
       old.leadTo(ensemble);
       try (var backend = Nodes.open(old.toString(), "empty", Nodes.CALL_TIMEOUT)) {
-        assertThatThrownBy(() -> get(backend.listNamespace(1)))
+        assertThatThrownBy(() -> get(backend.listOwnRecords(1)))
             .hasMessageContaining("3.6 or later");
       }
       try (var backend = Nodes.open(old.toString(), "empty", TIMEOUT)) {
@@ -155,7 +155,7 @@ final class LostConnectionTest {
       old.loseRefusals();
       old.leadTo(ensemble);
       try (var backend = Nodes.open(old.toString(), "empty", Nodes.CALL_TIMEOUT)) {
-        assertThatThrownBy(() -> get(backend.listNamespace(1)))
+        assertThatThrownBy(() -> get(backend.listOwnRecords(1)))
             .hasMessageContainingAll("ended without an answer", "3.6 or later");
       }
     }

@@ -12,7 +12,6 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.stores.StoppedVoters;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
@@ -320,7 +319,7 @@ class EndedRunTest {
       return (ElectionBackend)
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
-              new Class<?>[] {EmbeddedBackend.class, StoppedVoters.class},
+              new Class<?>[] {EmbeddedBackend.class},
               (proxy, method, arguments) ->
                   switch (method.getName()) {
                     case "isVoter" -> true;

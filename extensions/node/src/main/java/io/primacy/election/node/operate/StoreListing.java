@@ -1,7 +1,6 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.internal.admin.RawBackends;
-import io.primacy.election.internal.stores.NamespaceListing;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -75,13 +74,13 @@ final class StoreListing implements AutoCloseable {
    * one may be unreachable, or may also hold other services.
    */
   private CompletionStage<Optional<Set<String>>> paths() {
-    CompletionStage<Optional<Set<String>>> paths = list(backend, config.store().namespace());
+    CompletionStage<Optional<Set<String>>> paths = list(backend);
     if (oldStore.isEmpty()) {
       return paths;
     }
     String oldNamespace = config.store().moveFrom().orElseThrow().namespace();
     String newNamespace = config.store().namespace();
-    return list(oldStore.get(), oldNamespace)
+    return list(oldStore.get())
         .thenCombine(
             paths.exceptionally(_ -> Optional.empty()),
             (oldPaths, newPaths) ->
@@ -93,9 +92,9 @@ final class StoreListing implements AutoCloseable {
    * Lists one store. Falls back to listing a single namespace only if the command names it, because
    * otherwise the default namespace would appear to be the only one.
    */
-  private CompletionStage<Optional<Set<String>>> list(ElectionBackend store, String namespace) {
+  private CompletionStage<Optional<Set<String>>> list(ElectionBackend store) {
     return config.hasNamespace()
-        ? NamespaceListing.listAtLeast(namespace, store, MAX_RECORDS)
+        ? store.listOwnRecords(MAX_RECORDS)
         : store.listRecords(MAX_RECORDS);
   }
 

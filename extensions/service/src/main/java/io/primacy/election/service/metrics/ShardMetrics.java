@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.primacy.election.Shards;
-import io.primacy.election.internal.admin.ShardFailures;
 
 /**
  * Registers four meters for a shard group, whatever the number of its shards. The alerts for shards
@@ -30,11 +29,9 @@ public record ShardMetrics(Shards shards) implements MeterBinder {
         .description("How many shards the group has.")
         .tag("group", group)
         .register(registry);
-    if (shards instanceof ShardFailures failureSource) {
-      FunctionCounter.builder("primacy.shards.failures", failureSource, ShardFailures::failures)
-          .description("How often the work of a shard has failed on this node.")
-          .tag("group", group)
-          .register(registry);
-    }
+    FunctionCounter.builder("primacy.shards.failures", shards, Shards::failures)
+        .description("How often the work of a shard has failed on this node.")
+        .tag("group", group)
+        .register(registry);
   }
 }

@@ -61,12 +61,17 @@ class ShardMetricsTest {
   }
 
   @Test
-  void aGroupHasThreeGauges() {
+  void aGroupHasFourMeters() {
     Map<String, Object> answers =
         Map.of(
-            "group", ShardGroup.numbered("flows", 1_000),
-            "owned", Set.of("1", "2", "3"),
-            "planned", Set.of("1", "2"));
+            "group",
+            ShardGroup.numbered("flows", 1_000),
+            "owned",
+            Set.of("1", "2", "3"),
+            "planned",
+            Set.of("1", "2"),
+            "failures",
+            5L);
     Shards shards =
         (Shards)
             Proxy.newProxyInstance(
@@ -75,7 +80,8 @@ class ShardMetricsTest {
                 (proxy, method, arguments) -> answers.get(method.getName()));
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new ShardMetrics(shards).bindTo(registry);
-    assertEquals(3, registry.getMeters().size());
+    assertEquals(4, registry.getMeters().size());
+    assertEquals(5, registry.get("primacy.shards.failures").functionCounter().count());
     assertEquals(3, registry.get("primacy.shards.owned").tag("group", "flows").gauge().value());
     assertEquals(2, registry.get("primacy.shards.planned").gauge().value());
     assertEquals(1_000, registry.get("primacy.shards.configured").gauge().value());

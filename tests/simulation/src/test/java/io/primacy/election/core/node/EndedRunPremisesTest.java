@@ -17,7 +17,6 @@ import io.primacy.election.Timing;
 import io.primacy.election.internal.admin.Internals;
 import io.primacy.election.internal.admin.ManagedElection;
 import io.primacy.election.internal.admin.WorkReports;
-import io.primacy.election.internal.stores.StoppedVoters;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EmbeddedBackend;
 import io.primacy.election.tck.sim.TestProvider;
@@ -231,7 +230,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
         (ElectionBackend)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {EmbeddedBackend.class, StoppedVoters.class},
+                new Class<?>[] {EmbeddedBackend.class},
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
                       case "isVoter" -> true;
