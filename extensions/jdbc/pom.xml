@@ -16,6 +16,8 @@
   <properties>
     <japicmp.skip>false</japicmp.skip>
     <automatic.module.name>io.primacy.election.jdbc</automatic.module.name>
+    <!-- Maven Central requires Javadoc, and this module has only an internal package. -->
+    <javadoc.excluded.packages />
   </properties>
 
   <dependencies>
