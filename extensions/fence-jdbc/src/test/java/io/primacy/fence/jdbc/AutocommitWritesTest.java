@@ -151,7 +151,9 @@ class AutocommitWritesTest {
 
     @Test
     void aFailedBatchKeepsTheRowsThatItsCountsConfirm() throws Exception {
-      run(connection -> {
+      // With this option, MySQL Connector/J 8.0.11 confirms no row, also without the fence.
+      try (Pool.Open plain = Pool.HIKARI.open(url.replace("&allowMultiQueries=true", ""));
+          Connection connection = FencedDataSource.of(plain.source(), leader).getConnection()) {
         Statement batch = connection.createStatement();
         for (int i = 0; i < 600; i++) {
           batch.addBatch(i == 590 ? INSERT.replace("(1,", "(null,") : INSERT);
@@ -162,7 +164,8 @@ class AutocommitWritesTest {
                 failure ->
                     assertThat(Arrays.stream(failure.getUpdateCounts()).filter(count -> count == 1))
                         .hasSize(countLines()));
-      });
+        assertThat(connection.isClosed() || connection.getAutoCommit()).isTrue();
+      }
     }
 
     private int countLines() {
