@@ -28,6 +28,7 @@ final class KerberosTest {
         TestEnsemble server =
             TestEnsemble.withOptions(
                 realm.login("Server", "zookeeper/" + TestRealm.HOST),
+                TestEnsemble.oneMember(),
                 "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
                 "kerberos.removeHostFromPrincipal=true");
         TcpProxy link = new TcpProxy(server.clientPorts().get(0));

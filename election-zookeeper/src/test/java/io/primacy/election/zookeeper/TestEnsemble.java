@@ -74,9 +74,14 @@ final class TestEnsemble implements AutoCloseable {
 
   /** The cheapest real ensemble: one server, which leads itself. */
   static TestEnsemble ofOneMember() {
+    return of(1, oneMember());
+  }
+
+  /** Returns the configuration with which a single server is an ensemble. */
+  static String oneMember() {
     List<Integer> ports = FreePorts.inRows(2, 1);
     String peer = peer(1, ports.get(0), ports.get(1)) + ";127.0.0.1:" + CLIENT_PORT;
-    return of(1, "standaloneEnabled=false", peer);
+    return "standaloneEnabled=false\n" + peer;
   }
 
   /** Starts a server that has this ensemble's data and sessions, but no list of members. */
