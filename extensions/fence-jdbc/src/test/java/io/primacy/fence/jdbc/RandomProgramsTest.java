@@ -30,6 +30,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -231,11 +232,29 @@ class RandomProgramsTest {
         boolean bothFail = plain.get(last).hasFailed() && fenced.hasFailed();
         return followsFailure || bothFail || programs.mayQueryBeforeWork(steps);
       }
+      if (followsModeErrorInScript(plain, fenced)) {
+        return true;
+      }
       if (fenced.step == Call.CLOSE_AND_BORROW) {
         boolean isRolledBack = last > 0 && fenced.committed.equals(plain.get(last - 1).committed);
         return isRolledBack && (followsFailure || programs.mayQueryUnlikeProgram(steps));
       }
       return fenced.outcome.equals("fails with 42000") && programs.usesEndedSavepoint(steps);
+    }
+
+    /*
+     * A script that sets two modes can fail with the same error before its write instead of after
+     * it. That shows only when the write is committed, so nothing but its lines may differ.
+     */
+    private boolean followsModeErrorInScript(List<Result> plain, Result fenced) {
+      List<Step> steps = plain.stream().map(Result::step).toList();
+      Set<String> expected = new HashSet<>(plain.getLast().committed);
+      expected.removeIf(word ->
+          !word.equals("first")
+              && !fenced.committed.contains(word)
+              && MODE_ERRORS.contains(plain.get(stepOf(word)).outcome)
+              && programs.mayQueryBeforeWork(steps.subList(0, stepOf(word))));
+      return fenced.outcome.equals(plain.getLast().outcome) && fenced.committed.equals(expected);
     }
 
     private static boolean hasFailure(List<Result> results) {
@@ -457,7 +476,11 @@ class RandomProgramsTest {
        * in autocommit mode, and prepareCall waits for the rest of a failed script.
        */
       private void correctDriversGuess(Call call) throws SQLException {
-        boolean endsTransaction = call == Call.COMMIT || call == Call.ROLLBACK;
+        boolean endsTransaction =
+            switch (call) {
+              case COMMIT, ROLLBACK, COMMIT_THROUGH_DRIVER, ROLLBACK_THROUGH_DRIVER -> true;
+              default -> false;
+            };
         if (call == Call.INSERT_IN_CALLABLE || (endsTransaction && connection.getAutoCommit())) {
           connection.isValid(10);
         }
