@@ -90,7 +90,7 @@ public enum Template {
   /* The voter runs Spring Boot's own auto-configuration, which sets up every library that it finds. */
   private String unwantedLibraries() {
     return this == SPRING_VOTER
-        ? ".*spring-(boot-health|integration|jdbc|jms|kafka|web).*"
+        ? ".*spring-(integration|jdbc|jms|kafka|web).*"
         : ".*spring-boot-(health|actuator).*";
   }
 
