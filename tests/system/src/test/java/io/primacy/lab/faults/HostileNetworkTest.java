@@ -303,6 +303,7 @@ class HostileNetworkTest {
     content.writeLong(0);
     content.writeInt(value.length);
     content.write(value);
+    content.writeBoolean(false); // Not a renewal.
   }
 
   private static int ask(URI uri) throws Exception {
