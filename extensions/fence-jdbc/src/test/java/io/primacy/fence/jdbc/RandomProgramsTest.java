@@ -252,6 +252,7 @@ class RandomProgramsTest {
       expected.removeIf(word ->
           !word.equals("first")
               && !fenced.committed.contains(word)
+              && Programs.isScriptWithPlainWrite(steps.get(stepOf(word)))
               && MODE_ERRORS.contains(plain.get(stepOf(word)).outcome)
               && programs.mayQueryBeforeWork(steps.subList(0, stepOf(word))));
       return fenced.outcome.equals(plain.getLast().outcome) && fenced.committed.equals(expected);
