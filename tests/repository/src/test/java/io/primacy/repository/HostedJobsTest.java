@@ -1,6 +1,5 @@
 package io.primacy.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.testing.NeedsLinux;
@@ -29,28 +28,21 @@ class HostedJobsTest {
 
   @TempDir Path root;
 
-  private record Result(int code, String output) {
-
-    List<String> parts() {
-      return output.lines().filter(line -> line.startsWith("== ")).toList();
-    }
-  }
-
   @Test
   void withoutAJobAllPartsRunInOrder() throws Exception {
-    assertThat(run(PARTS).parts()).containsExactly("== build", "== unit", "== format", "== demo");
+    assertThat(parts(run(PARTS))).containsExactly("== build", "== unit", "== format", "== demo");
   }
 
   @Test
   void eachListedJobRunsTheCommonPartsAndItsOwn() throws Exception {
-    assertThat(run(PARTS, "--jobs")).isEqualTo(new Result(0, "empty\nlint\ntests\n"));
+    assertThat(run(PARTS, "--jobs")).isEqualTo(new ScriptResult(0, "empty\nlint\ntests\n"));
 
-    Result tests = run(PARTS, "--job", "tests");
-    assertThat(tests.parts()).containsExactly("== build", "== unit", "== demo");
+    ScriptResult tests = run(PARTS, "--job", "tests");
+    assertThat(parts(tests)).containsExactly("== build", "== unit", "== demo");
     assertThat(tests.code()).isZero();
 
-    Result lint = run(PARTS, "--job", "lint");
-    assertThat(lint.parts()).containsExactly("== build", "== format");
+    ScriptResult lint = run(PARTS, "--job", "lint");
+    assertThat(parts(lint)).containsExactly("== build", "== format");
     assertThat(lint.code()).isOne();
   }
 
@@ -58,11 +50,11 @@ class HostedJobsTest {
   void aJobThatChecksNothingFails() throws Exception {
     assertThat(run(PARTS, "--job", "test"))
         .isEqualTo(
-            new Result(
+            new ScriptResult(
                 2,
                 "error: found '--job test'. Use --jobs, or --job with one of: empty lint tests\n"));
 
-    Result empty = run(PARTS, "--job", "empty");
+    ScriptResult empty = run(PARTS, "--job", "empty");
     assertThat(empty.output()).contains("no part of the job empty");
     assertThat(empty.code()).isOne();
   }
@@ -71,20 +63,20 @@ class HostedJobsTest {
   void aPatternThatMatchesNoPartFails() throws Exception {
     assertThat(run("ONLY=uni\n" + PARTS).code()).isZero();
 
-    Result none = run("ONLY=untis\n" + PARTS);
+    ScriptResult none = run("ONLY=untis\n" + PARTS);
     assertThat(none.output()).contains("no part has 'untis' in its name");
     assertThat(none.code()).isEqualTo(2);
   }
 
   @Test
   void aJobThatIsNotListedFailsTheOthers() throws Exception {
-    Result result = run(PARTS + "for store in raft; do job $store; done\n", "--job", "tests");
+    ScriptResult result = run(PARTS + "for store in raft; do job $store; done\n", "--job", "tests");
 
     assertThat(result.output()).contains("--jobs does not list 'raft'");
     assertThat(result.code()).isEqualTo(2);
   }
 
-  private Result run(String parts, String... options) throws Exception {
+  private ScriptResult run(String parts, String... options) throws Exception {
     Path scripts = Files.createDirectories(root.resolve(".ci"));
     Files.write(scripts.resolve("parts"), Files.readAllBytes(Path.of("../../.ci/parts")));
     Files.writeString(
@@ -92,11 +84,10 @@ class HostedJobsTest {
         "set -euo pipefail\nsource .ci/parts\nchoose_job \"$@\"\n" + parts + "finish\n");
     List<String> command = new ArrayList<>(List.of("bash", ".ci/check"));
     command.addAll(List.of(options));
+    return ScriptResult.of(new ProcessBuilder(command).directory(root.toFile()));
+  }
 
-    Process bash =
-        new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true).start();
-
-    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
-    return new Result(bash.waitFor(), output);
+  private static List<String> parts(ScriptResult result) {
+    return result.output().lines().filter(line -> line.startsWith("== ")).toList();
   }
 }

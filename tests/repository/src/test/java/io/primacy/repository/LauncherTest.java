@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.testing.NeedsLinux;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -52,15 +51,14 @@ class LauncherTest {
   }
 
   private String run(String... command) throws Exception {
-    ProcessBuilder start = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder start = new ProcessBuilder(command);
     start.environment().put("JAVA_HOME", directory.resolve("java").toString());
     start.environment().put("PRIMACY_OPTS", STATES + "INFO");
     start.environment().keySet().removeAll(List.of("PRIMACY_URL", "PRIMACY_CONFIG"));
     start.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
-    Process process = start.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), output);
-    return output;
+    ScriptResult result = ScriptResult.of(start);
+    assertEquals(0, result.code(), result.output());
+    return result.output();
   }
 
   private List<String> statesOptions(String... command) throws Exception {

@@ -1,6 +1,5 @@
 package io.primacy.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -91,13 +90,11 @@ class MavenRepositoryTest {
 
   private String run(int exitCode, String arguments) throws Exception {
     String script = tree.resolve("packaging/maven-repository").toString();
-    Process bash =
-        new ProcessBuilder("bash", "-c", "bash \"$0\" " + arguments, script)
-            .directory(parent.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
-    assertThat(bash.waitFor()).as(output).isEqualTo(exitCode);
-    return output;
+    ScriptResult result =
+        ScriptResult.of(
+            new ProcessBuilder("bash", "-c", "bash \"$0\" " + arguments, script)
+                .directory(parent.toFile()));
+    assertThat(result.code()).as(result.output()).isEqualTo(exitCode);
+    return result.output();
   }
 }

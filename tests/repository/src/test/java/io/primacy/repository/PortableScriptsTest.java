@@ -1,6 +1,5 @@
 package io.primacy.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -39,12 +38,10 @@ class PortableScriptsTest {
   void eachNonPortableLineIsRejected(@TempDir Path directory) throws Exception {
     Path script = Files.write(directory.resolve("script"), NOT_PORTABLE);
 
-    Process check =
-        new ProcessBuilder("bash", "../../.ci/scripts", script.toString())
-            .redirectErrorStream(true)
-            .start();
+    ScriptResult result =
+        ScriptResult.of(new ProcessBuilder("bash", "../../.ci/scripts", script.toString()));
 
-    assertThat(new String(check.getInputStream().readAllBytes(), UTF_8)).contains(NOT_PORTABLE);
-    assertEquals(1, check.waitFor());
+    assertThat(result.output()).contains(NOT_PORTABLE);
+    assertEquals(1, result.code());
   }
 }

@@ -1,6 +1,5 @@
 package io.primacy.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.testing.Platform;
@@ -34,11 +33,10 @@ class ScriptFailuresTest {
     Files.writeString(
         script, "set -euo pipefail\nsource ../../packaging/failures\n" + commands + "\n");
 
-    Process bash = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true).start();
+    ScriptResult result = ScriptResult.of(new ProcessBuilder("bash", script.toString()));
 
-    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(message == null ? "" : "error: scripts/build: " + message + "\n", output);
-    assertEquals(code, bash.waitFor());
+    assertEquals(message == null ? "" : "error: scripts/build: " + message + "\n", result.output());
+    assertEquals(code, result.code());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.primacy.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.testing.NeedsLinux;
@@ -21,8 +20,6 @@ class TestVerdictTest {
 
   @TempDir Path root;
 
-  private record Result(int code, String output) {}
-
   @Test
   void aCleanRunPasses() throws Exception {
     assertThat(judge("echo '<testcase/>' >TEST-a.xml; echo quiet >a-output.txt").code()).isZero();
@@ -37,14 +34,14 @@ class TestVerdictTest {
   @ParameterizedTest
   @ValueSource(strings = {" >&2", " >a-output.txt"})
   void aResultThatSurefireHasLostFails(String destination) throws Exception {
-    Result result = judge(LOST + destination);
+    ScriptResult result = judge(LOST + destination);
 
     assertThat(result.output()).contains("Surefire has lost the result of a test");
     assertThat(result.code()).isOne();
   }
 
   /** Runs the commands in a folder of reports, in place of Maven. */
-  private Result judge(String commands) throws Exception {
+  private ScriptResult judge(String commands) throws Exception {
     Files.createDirectories(root.resolve("module/target/surefire-reports"));
     Path scripts = Files.createDirectories(root.resolve(".ci"));
     Files.copy(Path.of("../../.ci/parts"), scripts.resolve("parts"));
@@ -56,13 +53,8 @@ class TestVerdictTest {
             "#!/bin/sh\n" + olderStart + "cd module/target/surefire-reports\n" + commands + "\n");
     assertThat(maven.toFile().setExecutable(true)).isTrue();
 
-    Process bash =
+    return ScriptResult.of(
         new ProcessBuilder("bash", "-c", "set -euo pipefail; source .ci/parts; maven_tests verify")
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .start();
-
-    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
-    return new Result(bash.waitFor(), output);
+            .directory(root.toFile()));
   }
 }
