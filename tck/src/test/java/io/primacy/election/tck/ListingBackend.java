@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A backend that derives its listing from the paths that it has written. */
-final class ListingBackend extends MutantBackend {
+class ListingBackend extends MutantBackend {
 
   private final Set<String> written = new TreeSet<>();
   private final Function<List<String>, Set<String>> listing;
