@@ -20,7 +20,7 @@ public interface EmbeddedBackend extends ElectionBackend {
    * leaves its session open as after a crash. Must not block.
    *
    * <p>A voter has stopped if its port refuses connections. A silent voter does not count, because
-   * a network partition can end at any moment.
+   * a network partition can end at any moment. If in doubt, complete with false.
    */
   default CompletionStage<Boolean> haveTooManyStopped() {
     return CompletableFuture.completedFuture(false);
@@ -30,6 +30,10 @@ public interface EmbeddedBackend extends ElectionBackend {
    * Optional: returns the data directory of the voter in this process. A node that cannot close its
    * session writes the file {@code ended-run} there, so that its next process need not wait for the
    * lease.
+   *
+   * <p>Must not block, and must return the same value from the moment that the backend is open. If
+   * there is a directory, the node keeps the JVM alive until it is closed, because the other voters
+   * need this one.
    */
   default Optional<Path> voterDirectory() {
     return Optional.empty();
